@@ -3,7 +3,7 @@
  * `runReporters(reporters, ['list', 'html'], input, out)`.
  */
 export { type ComparedRun, compareRun, comparisonHtml, comparisonText, type Figure } from './compare/index.ts';
-export { endingText, explorationIn } from './exploration/index.ts';
+export { endingText, explorationIn, learnedIn, learnedLines, plainStyle } from './exploration/index.ts';
 export { loadReportClient } from './html/client.ts';
 export { type IsolationStory, isolationPart } from './isolation/index.ts';
 export {

@@ -1,5 +1,6 @@
 /** `json`: prints one JSON object for programs. `schemaVersion` changes when the meaning of a field changes. */
 
+import { isCompensated } from '../core/evidence/exploration.ts';
 import { defined } from '../core/util/defined.ts';
 import { coverageIn, proofsIn } from './coverage/index.ts';
 import { explorationIn, loadViewIn } from './exploration/index.ts';
@@ -24,6 +25,7 @@ const findingsIn = (input: ReportInput): readonly object[] | undefined =>
     ({ id, headline, verdict, isSettled, endings, crash, trials, sites, fix }) => ({
       ...{ id, headline, verdict, isSettled, sites },
       ...defined({ fix, crash: crash?.id }),
+      ...(endings.length > 0 && endings.every(isCompensated) && { isCompensated: true }),
       endings: endings.map((ending) => ending.id),
       trials: trials.map(({ name }) => name),
     }),

@@ -1,8 +1,9 @@
 /** What an exploration has tried, and what it still lacks. For a load, `efficacy` tells that from its coverage. */
-import { type Exploration, hasNoFault } from '../../core/evidence/exploration.ts';
+import { type Exploration, hasNoFault, isCompensated } from '../../core/evidence/exploration.ts';
 import { counted } from '../../core/util/counted.ts';
 
-export const madeIn = ({ trials }: Exploration): number => trials.filter((one) => one.status === 'made' && !hasNoFault(one)).length;
+export const madeIn = ({ trials }: Exploration): number =>
+  trials.filter((one) => one.status === 'made' && !hasNoFault(one)).length;
 
 const partOf = ({ shards }: Exploration): string | undefined =>
   shards !== undefined && shards.made.length < shards.of
@@ -37,8 +38,9 @@ export function whatHeldIn(exploration: Exploration): string | undefined {
       status === 'not reached' || (status === 'skipped' && isOptional && !leftOutBy),
   ).length;
   const tests = exploration.testsLeftOut?.filter(({ like }) => like !== undefined).length ?? 0;
+  const passing = [...new Set(endings.map((one) => (isCompensated(one) ? ' or compensated' : ' or accepted')))];
   const parts = [
-    counted`${made} trial[s] had only endings that were expected${endings.length > 0 ? ' or accepted' : ''}`,
+    counted`${made} trial[s] had only endings that were expected${passing.sort().join('')}`,
     ...coverageOf(exploration),
     ...(unmade > 0 ? [counted`${unmade} optional trial[s] [was|were] not run`] : []),
     ...(leftOut > 0 ? [counted`${leftOut} [was|were] left out`] : []),

@@ -8,6 +8,16 @@ export * from './explored/endings.ts';
 export * from './explored/questions.ts';
 export * from './explored/trials.ts';
 
+/** What the judge takes a table, a route or a queue for. */
+export interface LearnedTable {
+  readonly name: string;
+  readonly role: string;
+  /** A short line for each effect of one customer there. Empty: a later step removes them all. */
+  readonly leaves: readonly string[];
+  /** Those whose roles can decide a verdict. */
+  readonly columns: readonly { readonly name: string; readonly role: string }[];
+}
+
 export interface ExploredJourney {
   readonly name: string;
   /** In the order in which they happen. */
@@ -16,6 +26,8 @@ export interface ExploredJourney {
   readonly effects: readonly string[];
   /** Those that it has only in passing, such as a job that is running. */
   readonly passing?: readonly string[];
+  /** Those that it writes and that are compared, by the accept file with which it was last judged. */
+  readonly tables?: readonly LearnedTable[];
   /** Of how many of its writes the loss and the repetition would be noticed. */
   readonly sight?: { readonly writes: number; readonly seen: number };
   /** What its endings are compared with: a `Baseline` of the explorer. */

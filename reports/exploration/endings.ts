@@ -57,7 +57,7 @@ export function showEndings(exploration: Exploration): readonly ShownEnding[] {
       letter: letterOf(position),
       verdict: verdictOfEnding(ending),
       status,
-      label: `${endingKinds[ending.kind].label ?? ending.kind}, ${status}`,
+      label: isCompensated(ending) ? status : `${endingKinds[ending.kind].label ?? ending.kind}, ${status}`,
       when: `${simplest === undefined ? `In the trial ${ending.trial}` : whenOf(simplest)}${ending.besides ? ` (${ending.besides})` : ''}${ending.retries ? ', and the customer retries' : ''}`,
       standing,
       place: placeOf(simplest, exploration),

@@ -12,7 +12,7 @@ import { escapeMarkdown } from '../text/markdown.ts';
 import type { Reporter, ReportInput } from '../types.ts';
 import { endingBodyLines, endingHeadLines } from './ending-text.ts';
 import { whenOf } from './endings.ts';
-import { excerptOf, headlineWithStatus, placeOfSite, type ShownFinding } from './findings.ts';
+import { excerptOf, headlineWithStatus, isUndone, placeOfSite, type ShownFinding } from './findings.ts';
 import { plainStyle, recheckLines } from './text.ts';
 import { loadViewIn } from './under-load.ts';
 import { explorationIn } from './view.ts';
@@ -56,6 +56,9 @@ export function findingsMarkdown(input: ReportInput): string | undefined {
   if (view === undefined || exploration === undefined) return undefined;
   const open = view.findings.filter(({ isSettled }) => !isSettled);
   const settled = view.findings.filter(({ isSettled }) => isSettled);
+  const undone = settled.filter(isUndone);
+  const listOf = (some: readonly ShownFinding[]): readonly string[] =>
+    some.map(({ id, headline }) => escapeLine(`${id}  ${headline}`));
   const ofOtherCheckers = checkersByVerdict(input.verdict)
     .filter(([name, { verdict }]) => load && verdict !== 'valid' && !load.checkers.includes(name))
     .map(([name, { summary }]) => `${name}: ${summary}`);
@@ -65,10 +68,8 @@ export function findingsMarkdown(input: ReportInput): string | undefined {
     ...titled('This run has rechecked:', recheckLines(view, plainStyle)),
     ...(open.length === 0 ? [] : [introduction]),
     ...open.flatMap((finding) => sectionOf(finding, exploration)),
-    ...titled(
-      '## Accepted or known',
-      settled.map(({ id, headline }) => escapeLine(`${id}  ${headline}`)),
-    ),
+    ...titled('## Compensated, which passes', listOf(undone)),
+    ...titled('## Accepted or known', listOf(settled.filter((one) => !undone.includes(one)))),
     ...titled('## Other reasons why the verdict is not valid', [...ofOtherCheckers, ...view.doubts].map(escapeLine)),
     ...titled(load ? '## Run again' : '## Explore again', [escapeLine(input.run.replayCommand)]),
   ];

@@ -1,5 +1,5 @@
 /** The findings of an exploration in the words that all reports use, the worst first. */
-import { type Exploration, ignoreKeyOf, type Trial } from '../../core/evidence/exploration.ts';
+import { type Exploration, ignoreKeyOf, isCompensated, type Trial } from '../../core/evidence/exploration.ts';
 import { fixes } from '../../core/evidence/fixes.ts';
 import type { CallSite } from '../../core/evidence/index.ts';
 import { type Finding, findingsOf, type SeamSite } from '../findings/index.ts';
@@ -19,7 +19,7 @@ export interface ShownFinding extends Omit<Finding, 'endings'> {
   readonly quotes?: readonly string[];
   /** A whole sentence. */
   readonly advice: string | undefined;
-  /** Absent: no trial has led to it. */
+  /** Absent: no trial has led to it, or it needs no fix. */
   readonly recheckCommand: string | undefined;
   /** The line of the accept file that settles it, if teams often mean it to be so. */
   readonly settlement: Snippet | undefined;
@@ -50,7 +50,7 @@ export function showFindings(exploration: Exploration, runDirectory: string): re
         : `${first ? whenOf(first) : 'Between two trials'}, ${crash?.role} crashes (${crash?.exit})`,
       extent: (exploration.isUnderLoad || lead?.customers ? extentUnderLoad : extentOf)(endings, trials),
       advice: usual && `Usual fix: ${usual}.`,
-      recheckCommand: first && `${commandOf(exploration)} --recheck ${id}${ofRun}`,
+      recheckCommand: first && !isUndone(finding) ? `${commandOf(exploration)} --recheck ${id}${ofRun}` : undefined,
       settlement: settlementOf(finding, exploration.acceptFile),
     };
   });
@@ -91,6 +91,10 @@ function settlementOf({ policy, endings: [lead], isSettled }: Finding, acceptFil
     ),
   };
 }
+
+/** It passes by itself, so there is nothing to fix or to decide. */
+export const isUndone = ({ endings: [lead] }: Pick<Finding, 'endings'>): boolean =>
+  lead !== undefined && isCompensated(lead);
 
 /** What is not proven must not read like a fact. */
 export const headlineWithStatus = ({ verdict, headline, endings: [lead] }: ShownFinding): string =>

@@ -3,6 +3,7 @@
  */
 export { whenOf } from './endings.ts';
 export { findingsFile } from './findings-file.ts';
+export { learnedIn, learnedLines } from './learned.ts';
 export {
   conclusionLines,
   endingText,

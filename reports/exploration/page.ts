@@ -7,6 +7,7 @@ import type { PageContent } from '../html/section.ts';
 import { upperFirst } from '../text/format.ts';
 import type { ReportInput } from '../types.ts';
 import { findingItem, findingSummary } from './finding-figure.ts';
+import { learnedFigure } from './learned.ts';
 import { tablesFigure } from './table-figure.ts';
 import { type ExplorationView, verdictOfResult } from './view.ts';
 
@@ -29,6 +30,7 @@ ${findingList(view)}`;
       lead: 'A seam is one request of a journey. A cell is empty if its failure doesn’t apply there.',
       body: view.tables.length === 0 ? undefined : tablesFigure(view),
     },
+    learnedSection(view),
     notesSection(view),
     { id: 'again', link: 'Run again', title: 'Explore again', body: command(run.replayCommand) },
   ];
@@ -61,8 +63,14 @@ export function findingsSection({ findings, acceptFile, reviewCommand }: Explora
   };
 }
 
-export function notesSection({ notices, notCompared }: ExplorationView): BuiltSection {
-  const notes = [...notices, ...notCompared.map((text) => `not compared: ${text}`)];
+export const learnedSection = ({ learned }: ExplorationView): BuiltSection => ({
+  id: 'learned',
+  link: 'Learned',
+  title: 'What was learned without faults',
+  body: learnedFigure(learned),
+});
+
+export function notesSection({ notices: notes }: ExplorationView): BuiltSection {
   return {
     id: 'notes',
     link: 'Notes',

@@ -1,5 +1,5 @@
 /** The table seam × failure of each journey. A cell has passed only if its trial was run. */
-import type { Exploration, Seam, Trial } from '../../core/evidence/exploration.ts';
+import { type Exploration, isCompensated, type Seam, type Trial } from '../../core/evidence/exploration.ts';
 import type { Verdict } from '../../core/history/index.ts';
 import { verdictMark } from '../text/colour.ts';
 import { formatCount, plural } from '../text/format.ts';
@@ -7,7 +7,7 @@ import type { ShownEnding } from './endings.ts';
 
 export interface Cell {
   readonly trial: Trial;
-  readonly state: 'broken' | 'to review' | 'accepted' | 'passed' | 'not reached' | 'skipped';
+  readonly state: 'broken' | 'to review' | 'accepted' | 'compensated' | 'passed' | 'not reached' | 'skipped';
   /** `undefined`: it was not made, and the verdict doesn't need it. */
   readonly verdict: Verdict | undefined;
   /** `✗A`. The key explains it. */
@@ -69,7 +69,8 @@ export function cellsOf({ trials }: Exploration, all: readonly ShownEnding[]): r
       const open = trial.isRequired ? 'unknown' : undefined;
       return { trial, endings, state: trial.status, verdict: open, meaning, sign: notes.get(meaning) ?? '' };
     }
-    const state = trial.endings.length === 0 ? 'passed' : states[verdict];
+    const isUndone = verdict === 'valid' && endings.every(isCompensated);
+    const state = trial.endings.length === 0 ? 'passed' : isUndone ? 'compensated' : states[verdict];
     const mark = state === 'passed' ? marks.find(({ applies }) => applies(trial)) : undefined;
     if (mark !== undefined) return { trial, endings, state, ...mark.cell };
     const letters = endings.filter((ending) => ending.verdict === verdict).map(({ letter }) => letter);
@@ -178,7 +179,15 @@ export function shortened(table: Table): Table & { readonly omitted: string } {
   return { ...table, rows: byTransaction(rows), columns, pairs, omitted: omitted.join(', ') };
 }
 
-const keyOrder: readonly Cell['state'][] = ['broken', 'to review', 'accepted', 'passed', 'not reached', 'skipped'];
+const keyOrder: readonly Cell['state'][] = [
+  'broken',
+  'to review',
+  'accepted',
+  'compensated',
+  'passed',
+  'not reached',
+  'skipped',
+];
 
 /** What the signs mean, with the number of trials that have each. */
 export function keyOf(cells: readonly Cell[]): readonly Pick<Cell, 'sign' | 'verdict' | 'meaning'>[] {

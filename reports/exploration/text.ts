@@ -6,8 +6,9 @@ import { quietLines, snippetLines } from './ending-text.ts';
 import type { ShownEnding } from './endings.ts';
 import { type Detail, endingLines, findingLines } from './finding-text.ts';
 import type { ShownFinding } from './findings.ts';
+import { learnedLines, masked } from './learned.ts';
 import { hanging, type TextStyle, tableParagraphs } from './table-text.ts';
-import { type ExplorationView, masked, verdictOfResult } from './view.ts';
+import { type ExplorationView, verdictOfResult } from './view.ts';
 
 /** With the verdict and the paths below it, that is 80 lines. */
 const linesMax = 68;
@@ -91,8 +92,9 @@ function paragraphsOf(view: ExplorationView, style: TextStyle, layout: Layout): 
     [
       ...questionLines(view, style),
       ...view.notices.flatMap((text) => note('Note: ', text)),
-      ...view.notCompared.flatMap((text) => note('Not compared: ', text)),
+      ...(isWhole ? [] : view.learned.notCompared).flatMap((text) => note('Not compared: ', text)),
     ],
+    isWhole ? learnedLines(view.learned, style) : [],
   ];
 }
 
@@ -113,7 +115,7 @@ interface LoadParagraphs {
 
 /** Nothing here is cut to fit, since the findings of a load stand above its last screen. */
 export function loadParagraphs(view: ExplorationView, style: TextStyle): LoadParagraphs {
-  const { acceptFile, worst, notices, notCompared } = view;
+  const { acceptFile, worst, notices, learned } = view;
   const quiet = (line: string): string => style.paint('quiet', line);
   const note = (title: string, text: string): readonly string[] => hanging(quiet(title), title.length, text, quiet);
   const isWorst = ({ endings }: ShownFinding): boolean => endings[0] === worst;
@@ -136,10 +138,10 @@ export function loadParagraphs(view: ExplorationView, style: TextStyle): LoadPar
     notes: [
       ...questionLines(view, style),
       ...notices.flatMap((text) => note('Note: ', text)),
-      // Ids and times would fill the screen.
-      ...notCompared
-        .filter((text) => style.isWhole || !text.endsWith(`(${masked})`))
-        .flatMap((text) => note('Not compared: ', text)),
+      ...(style.isWhole
+        ? learnedLines(learned, style)
+        : // Ids and times would fill the screen.
+          learned.notCompared.flatMap((text) => (text.endsWith(`(${masked})`) ? [] : note('Not compared: ', text)))),
     ],
   };
 }

@@ -8,6 +8,7 @@ import { shortPath } from '../text/short-path.ts';
 import type { ReportInput } from '../types.ts';
 import { ignoring, type ShownEnding, type Snippet, whenOf } from './endings.ts';
 import { commandOf, headlineWithStatus, type ShownFinding, showFindings } from './findings.ts';
+import { type Learned, learnedIn } from './learned.ts';
 import { type Cell, cellsOf, states, type Table, tablesOf } from './table.ts';
 
 export interface ExplorationView extends Pick<Exploration, 'acceptFile'> {
@@ -34,8 +35,7 @@ export interface ExplorationView extends Pick<Exploration, 'acceptFile'> {
   readonly answers: Snippet | undefined;
   /** `text` has no full stop. */
   readonly crashes: readonly { readonly id: string; readonly text: string; readonly stack: readonly string[] }[];
-  /** Such as `orders.id, orders.at (different in every run)`. */
-  readonly notCompared: readonly string[];
+  readonly learned: Learned;
   /** `undefined`: no ending is open to a ruling. */
   readonly reviewCommand: string | undefined;
 }
@@ -46,8 +46,6 @@ export const verdictOfResult: Readonly<Record<Rechecked['result'], Verdict>> = {
   'could not tell': 'unknown',
 };
 
-export const masked = 'different in every run';
-
 type Explored = Omit<ReportInput, 'run'> & {
   readonly run: Pick<ReportInput['run'], 'durationMs' | 'remarks' | 'runDirectory'>;
 };
@@ -57,7 +55,7 @@ export const explorationIn = (input: Explored): ExplorationView | undefined =>
   input.evidence.exploration && viewOf(input.evidence.exploration, input);
 
 export function viewOf(exploration: Exploration, { verdict, run }: Omit<Explored, 'evidence'>): ExplorationView {
-  const { acceptFile, masks, notCompared = [], shards, isUnderLoad } = exploration;
+  const { acceptFile, shards, isUnderLoad } = exploration;
   const trials = exploration.trials.filter((trial) => !hasNoFault(trial));
   const tried = { ...exploration, trials };
   const findings = showFindings(exploration, run.runDirectory);
@@ -95,7 +93,6 @@ export function viewOf(exploration: Exploration, { verdict, run }: Omit<Explored
         ? ['No trial was run', ...doubts.slice(0, 1)].join(': ')
         : [`${plural(made, 'trial')} found nothing${hasKnown ? ' new' : ''}`, ...doubts.slice(0, 1)].join(', but ');
   const aged = trials.filter(({ isAged }) => isAged).length;
-  const leftOut = [...notCompared, ...masks.map((name) => ({ name, why: masked }))];
   const isPart = shards !== undefined && shards.made.length < shards.of;
   return {
     headline: worst === undefined ? headlineWithoutEnding : headlineWithStatus(worst),
@@ -133,9 +130,7 @@ export function viewOf(exploration: Exploration, { verdict, run }: Omit<Explored
           },
     crashes: crashesOf(exploration),
     acceptFile,
-    notCompared: [...Map.groupBy(leftOut, ({ why }) => why)].map(
-      ([why, some]) => `${some.map(({ name }) => name).join(', ')} (${why})`,
-    ),
+    learned: learnedIn(exploration),
     reviewCommand:
       questions.length > 0 || endings.some(({ ruling, acceptance }) => ruling === undefined && acceptance !== undefined)
         ? `${commandOf(exploration)} --review --resume ${shellWord(shortPath(run.runDirectory))}`

@@ -18,7 +18,8 @@ export function headlineOf(all: readonly Placed[], crash: Crash | undefined): st
   const [lead] = all;
   if (lead === undefined) return cut(`Crash: ${crash?.role} exits with ${crash?.stack[0]?.trim() ?? crash?.exit}`);
   const { kind, summary, declinedCharge, acceptance } = lead.ending;
-  if (lead.ending.isUndone) return `Compensated: ${stepsOf(all)} can fail, and is then wholly undone`;
+  const undoing = lead.ending.ruling?.is === 'rejected' ? 'Rejected compensation' : 'Compensated';
+  if (lead.ending.isUndone) return `${undoing}: ${stepsOf(all)} can fail, and is then wholly undone`;
   if (declinedCharge !== undefined) return `Charged, but declined: ${declinedCharge}`;
   const alike = all.filter(({ ending }) => ending.kind === kind);
   const label = (lead.ending.harmed?.stays && 'orphaned') || (labels[kind] ?? endingKinds[kind].label ?? kind);

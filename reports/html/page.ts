@@ -6,7 +6,7 @@ import { proofsIn, scopeOf } from '../coverage/index.ts';
 import { proofList } from '../coverage/page.ts';
 import { exhibitsIn } from '../exhibits/index.ts';
 import { besideFindings, explorationIn, type LoadView, loadViewIn, totalsOf } from '../exploration/index.ts';
-import { explorationContent, findingList, findingsSection, notesSection } from '../exploration/page.ts';
+import { explorationContent, findingList, findingsSection, learnedSection, notesSection } from '../exploration/page.ts';
 import { isolationFigure, isolationStoryIn } from '../isolation/index.ts';
 import { shortContradiction } from '../linearizability/figure.ts';
 import { featuredFigure } from '../sequence/figure.ts';
@@ -98,7 +98,9 @@ async function loadContent(input: ReportInput, proofs: readonly Proof[], rules: 
     title: 'Examples from this run',
     body: onTop ? undefined : exhibits,
   };
-  const all = load ? [findingsSection(load), examples, ...sections.toSpliced(-1, 0, notesSection(load))] : sections;
+  const all = load
+    ? [findingsSection(load), examples, learnedSection(load), ...sections.toSpliced(-1, 0, notesSection(load))]
+    : sections;
   return { headline: model.story.headline, top, sections: all, data: timeData(whole) ?? {} };
 }
 

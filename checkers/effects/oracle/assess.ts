@@ -4,7 +4,7 @@
  */
 
 import assert from 'node:assert';
-import { breaksPromise } from '../../../core/evidence/exploration.ts';
+import { breaksPromise, type ExploredJourney } from '../../../core/evidence/exploration.ts';
 import { type Effect, isNewRecord, leavingOut, tablesOf } from '../model/index.ts';
 import type { Rulings } from '../policy/index.ts';
 import { classify, suspectsIn, type WithRoles } from '../roles/index.ts';
@@ -18,6 +18,7 @@ import type { FailureFacts } from './facts.ts';
 import { type Assessment, findingOf, type JudgedEnding, mayTryAgain, type Observation } from './finding.ts';
 import { withTiedSteps } from './going-on.ts';
 import { judge } from './judge.ts';
+import { tablesIn } from './learned-tables.ts';
 import { raisedBy } from './raise.ts';
 import { oddReadsIn } from './read-back.ts';
 import { withoutRepeats } from './repeats.ts';
@@ -43,6 +44,12 @@ export class Oracle {
   /** A race needs no baseline of its journey. */
   #rolesOf(journey: string): WithRoles {
     return this.#roles.get(journey) ?? classify({ states: [], path: [] }, this.#rulings);
+  }
+
+  /** Adds its tables, with the roles by which this oracle judges them. */
+  withTables(journey: ExploredJourney): ExploredJourney {
+    const baseline = this.#baselines.get(journey.name);
+    return baseline === undefined ? journey : { ...journey, tables: tablesIn(baseline) };
   }
 
   /** What an entry of the accept file names is compared, whatever its name suggests. */

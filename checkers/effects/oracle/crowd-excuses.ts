@@ -30,7 +30,8 @@ const all: readonly Omit<Excuse, 'doubt'>[] = [
     example: 'Under load, only the first 50 orders get a gift. It never excuses a second refund of one payment.',
     applies(breach, facts) {
       const refunds = [...overRefundedIn(facts.effects).keys()].filter(
-({ table }) => !facts.crowd?.uncertain?.includes(table));
+        ({ table }) => !facts.crowd?.uncertain?.includes(table),
+      );
       return explainedBy('withoutFaults')(breach, facts) && !breach.effects?.some((one) => isAmong(one, refunds));
     },
   },

@@ -16,7 +16,10 @@ type State = readonly Effect[];
  * Takes the final states of runs without faults. The result finds the copies in any such state: the refunds beyond what
  * was charged, and further ones of an effect that some of these runs have only once.
  */
-export function copiesAmong(runs: readonly State[], rulings: Rulings): <One extends Effect>(run: readonly One[]) => One[] {
+export function copiesAmong(
+  runs: readonly State[],
+  rulings: Rulings,
+): <One extends Effect>(run: readonly One[]) => One[] {
   const withRoles = classify({ states: [], path: [] }, rulings);
   const records = withRoles(runs.flat()).filter((one) => isNewRecord(one) && !hasRole(one, 'bookkeeping'));
   const singles = tablesOf(records).flatMap((table) => {
@@ -35,7 +38,9 @@ export function copiesAmong(runs: readonly State[], rulings: Rulings): <One exte
     return run.filter((one, at) => {
       const usual = refunds.get(one) ?? twinsIn(one, singles);
       // What another run lacks may have come late, and be that customer's.
-      return usual > 0 && twinsIn(one, run.slice(0, at)) >= usual && runs.every((other) => twinsIn(one, other) >= usual);
+      return (
+        usual > 0 && twinsIn(one, run.slice(0, at)) >= usual && runs.every((other) => twinsIn(one, other) >= usual)
+      );
     });
   };
 }

@@ -48,7 +48,9 @@ describe('what also happens without faults', () => {
     ['a second refund of one payment', { ...refunded, again: refund }, 'doubled'],
     ['a second item', { ...refunded, again: placed.item }, 'review'],
   ])('is no excuse for a second refund, but for other repeats: %s', (_, state, kind) =>
-    expect(judged([placed, charged, refunded], state, { crowd: { withoutFaults: ['refunds', 'order_items'] } })).toBe(kind),
+    expect(judged([placed, charged, refunded], state, { crowd: { withoutFaults: ['refunds', 'order_items'] } })).toBe(
+      kind,
+    ),
   );
 });
 

@@ -1,15 +1,8 @@
 /** Gives rows the roles that their names don't show: those of the accept file, and those that their path shows. */
-import {
-  type ColumnRole,
-  columnsBetween,
-  type Effect,
-  type Form,
-  type GivenRoles,
-  type RowRole,
-} from '../model/index.ts';
+import { type ColumnRole, columnsBetween, type Effect, type Form, type GivenRoles } from '../model/index.ts';
 import type { Rulings } from '../policy/index.ts';
 import { hasColumn, roleOfColumn } from './columns.ts';
-import { hasRole, roleOf } from './rows.ts';
+import { hasRole } from './rows.ts';
 
 export type WithRoles = <One extends Form>(rows: readonly One[]) => readonly One[];
 
@@ -54,18 +47,4 @@ function stateIn(forms: readonly Form[]): string | undefined {
     (one) => isWord(first.cells.get(one)) && isWord(last.cells.get(one)) && roleOfColumn(last, one) !== 'bookkeeping',
   );
   return other === undefined ? column : undefined;
-}
-
-/** For the user to see: each table that a customer writes, with the columns whose roles can decide a verdict. */
-export function rolesIn(usual: Usual, rulings: Pick<Rulings, 'rolesOf'>): Record<string, RowRole | ColumnRole> {
-  const shown: readonly ColumnRole[] = ['amount', 'balance', 'stock', 'state', 'bookkeeping'];
-  const rows = classify(usual, rulings)(usual.states.toReversed().flat());
-  return Object.fromEntries(
-    [...Map.groupBy(rows, ({ table }) => table)].flatMap(([table, [first, ...others]]) => {
-      const row = first as Effect;
-      const columns = [row, ...others].flatMap(({ cells }) => [...cells.keys()]);
-      const ofColumns = columns.map((column) => [`${table}.${column}`, roleOfColumn(row, column)] as const);
-      return [[table, roleOf(row)] as const, ...ofColumns.filter(([, role]) => shown.includes(role))];
-    }),
-  );
 }

@@ -5,7 +5,7 @@
 
 export { countsTries, holdsRetries, reportsDelay, reportsFailure, reportsSuccess } from '../policy/index.ts';
 export { isLog, isLogOfDeliveries, suspectsIn } from './bookkeeping.ts';
-export { classify, rolesIn, type WithRoles } from './classify.ts';
+export { classify, type WithRoles } from './classify.ts';
 export { belongsToOne, hasColumn, isOutcome, isRemark, placeInBrief, roleOfColumn } from './columns.ts';
 export { type Lock, locksIn } from './locks.ts';
 export {
@@ -18,6 +18,7 @@ export {
   mayRepay,
   mayStillRun,
   mayTakeMoney,
+  roleOf,
   saysDeclined,
   stateOf,
 } from './rows.ts';

@@ -32,11 +32,16 @@ export async function printTrials(config: ResolvedConfig, { io, registry }: Comm
   const { runTest } = await import('../../commands/test/run-test.ts');
   const runsDirectory = path.join(config.runsDirectory, `.dry-run-${process.pid}`);
   let plan: string | undefined;
+  let learned = '';
+  const onLearned = (text: string): void => {
+    learned = text && `${text}\n\n`;
+  };
   const onPlanned = (text: string): void => {
     plan = text;
   };
   const { exitCode, report } = await runTest({ ...config, runsDirectory, reporters: [] }, registry, io, undefined, {
     onPlanned,
+    onLearned,
   });
   if (exitCode === exitCodes.leftovers.code) return exitCode;
   if (plan === undefined) {
@@ -44,6 +49,6 @@ export async function printTrials(config: ResolvedConfig, { io, registry }: Comm
     return exitCodeAfter(exitCodes.unknown.code, io.signal);
   }
   rmSync(runsDirectory, { recursive: true, force: true });
-  io.stdout(plan);
+  io.stdout(learned + plan);
   return exitCodes.valid.code;
 }

@@ -21,7 +21,13 @@ export function withoutCopies<Runs extends FaultFreeRuns>(
     find(masks.keyedEffectsOf(changes));
   const plain = runs.plain.map(copiesIn).filter(({ length }) => length > 0);
   // The harness delays a traced run, which may make a caller repeat its request. So such a run confirms nothing.
-  const found = plain.length > 0 ? plain : runs.paced.map(copiesIn).filter(({ length }) => length > 0).slice(0, 1);
+  const found =
+    plain.length > 0
+      ? plain
+      : runs.paced
+          .map(copiesIn)
+          .filter(({ length }) => length > 0)
+          .slice(0, 1);
   if (found.length === 0) return runs;
   const without = (run: CleanRun): CleanRun => {
     const copies = copiesIn(run);

@@ -21,3 +21,19 @@ it('obeys a new `reject` for a trial that only its second try has put right', as
   expect(await exploredIn(judged)).toMatchObject({ verdict: 'unknown', endings: [{ ruling: { is: 'rejected' } }] });
   expect(heldIn(judged)).toEqual([]);
 });
+
+it('stores the role of each table, and those of a new accept file once it is judged again', async () => {
+  const shop = { ...plainShop, race: { name: 'two partial refunds', isRepaired: true } } as const;
+  const { journeys, log } = await exploreSimulated(shop, { only: ['lost-response'], rulings: rulingsOf('{}') });
+  expect(journeys[0]?.tables).toContainEqual({
+    name: 'refunds',
+    role: 'refund',
+    leaves: ['refunds cents=450 order=$id', 'refunds cents=450 order=$id'],
+    columns: [{ name: 'cents', role: 'amount' }],
+  });
+  const rulings = rulingsOf('roles: { refunds: record, refunds.cents: stock, charges: bookkeeping }');
+  const { tables = [] } = (await exploredIn(rejudge(log, rulings, 'accepted.yaml'))).journeys[0] ?? {};
+  expect(
+    tables.map(({ name, role, columns }) => [name, role, ...columns.map((one) => one.role)].join(' ')).sort(),
+  ).toEqual(['orders purchase', 'refunds record stock']);
+});

@@ -24,7 +24,7 @@ describe.each(['explore', 'test'])('harness %s', (command) => {
       },
     );
 
-  it.each<RaceName>(['always refunds twice', 'often refunds twice', 'at times refunds twice', 'later refunds twice'])(
+  it.each<RaceName>(['always refunds twice', 'often refunds twice', 'at times refunds twice', 'later refunds twice', 'yet later refunds twice'])(
     'is invalid without faults if the system %s, and the baseline has one refund',
     async (name) => {
       const found = await run(name);
@@ -54,7 +54,7 @@ describe.each(['explore', 'test'])('harness %s', (command) => {
 
   it('is invalid if only some runs repeat other money', async () => {
     const found = await run('at times pays out twice');
-    expect([endingsOf(found), tablesOf(found)]).toEqual([['doubled invalid (order: no fault)'], ['orders', 'payouts']]);
+    expect([findingsOf(found).map(({ verdict }) => verdict), tablesOf(found)]).toEqual([['invalid'], ['orders', 'payouts']]);
   });
 
   it('asks for one review of any other repeat, and blames no trial for it', async () => {
@@ -73,7 +73,7 @@ describe.each(['explore', 'test'])('harness %s', (command) => {
   });
 
   it('still tries a journey whose call comes twice in some runs', async () => {
-    const found = await run('at times mails twice');
+    const found = await run('at times calls twice');
     expect([found.doubts, found.questions, endingsOf(found)[0]]).toEqual([[], [], 'review unknown (order: no fault)']);
     expect(found.trials.filter(({ status }) => status === 'made').length).toBeGreaterThan(3);
   });

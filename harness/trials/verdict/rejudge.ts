@@ -45,6 +45,7 @@ function rejudgeLane(lane: Log, rulings: Rulings, acceptFile: string): Log {
       const removed = (entry.settings.ignored ?? []).filter((key) => !rulings.stillIgnores(key));
       return { ...entry, settings: { ...entry.settings, acceptFile, ignored: [...rulings.ignored, ...removed] } };
     }
+    if (entry.is === 'learned') return { ...entry, journeys: entry.journeys.map((one) => oracle.withTables(one)) };
     if (entry.is === 'observed') return judgeAgain(withSecondTry(entry, lane, oracle), oracle, rulings);
     if (entry.is === 'crowded') {
       const harms: Harm[] = [];

@@ -3,12 +3,13 @@
  * with its plan unless it is an exploration.
  */
 
+import { learnedIn, learnedLines, plainStyle } from '../../../../reports/index.ts';
 import { defaults, timersMsOf } from '../../../config/index.ts';
 import type { JourneySource } from '../../../customers/index.ts';
 import { forgetLastRun, Withdrawal } from '../../../learn/index.ts';
 import { knownFileOf, readKnown } from '../../../rulings/index.ts';
 import { type Deployment, type Run, statedHorizonMs } from '../../../runs/index.ts';
-import { progressOf, type WiredExploration, wireExploration } from '../../../trials/index.ts';
+import { explorationOf, progressOf, type WiredExploration, wireExploration } from '../../../trials/index.ts';
 import type { Share } from '../parts/index.ts';
 import { conclude } from './conclude.ts';
 import { Copies, type Copy } from './copies.ts';
@@ -88,6 +89,9 @@ export async function openCustomers(
         else if (load && wired.recorder.log.some((one) => one.is === 'end of trials' && !one.isLast))
           wired.recorder.doubt('the run was stopped before the checks that follow its trials');
       });
+      wishes.onLearned?.(
+        learnedLines(learnedIn(secrets.shown(explorationOf(wired.recorder.log))), plainStyle).join('\n'),
+      );
       const { starts } = wired.instances;
       if (starts > 1)
         run.remarks.add({ text: `the system was started ${starts} times`, preventsValid: false, isAside: true });

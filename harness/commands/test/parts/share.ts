@@ -50,6 +50,8 @@ export interface Wishes extends Pick<ExploreOptions, 'lane' | 'claims'> {
   readonly resumed?: string | undefined;
   /** It gets the plan as text, and the run ends there. */
   readonly onPlanned?: ((plan: string) => void) | undefined;
+  /** It gets what was learned as text, once the system has stopped. Only then is all known that isn't compared. */
+  readonly onLearned?: ((text: string) => void) | undefined;
 }
 
 type Known = Pick<Wiring['options'], 'change' | 'earlier' | 'rechecking'> &

@@ -80,14 +80,14 @@ async function learn(
   const writing = journeys.filter(({ states }) => states.flat().length > 0);
   const blind = await describeBlindSpots(load && writing.length > 0 ? writing : journeys, context, instances.unread);
   const { leftOut, changedFiles } = lessons;
+  const judging = await instances.open();
   recorder.add({
     is: 'learned',
-    journeys: journeys.map(journeyOf),
+    journeys: journeys.map((learned) => judging.oracle.withTables(journeyOf(learned))),
     masks: instances.masks.names,
     ...(leftOut.length > 0 && { testsLeftOut: leftOut }),
     ...defined({ change: changedFiles && { since: options.changed ?? '', ...changedFiles } }),
   });
-  const judging = await instances.open();
   for (const [first] of instances.hasRecalled ? [] : journeys.flatMap((learned) => repeatsOf(judging, learned)))
     if (isOpen(first)) recorder.announce({ name: first.id, text: `found: without any fault, ${first.summary}` });
   recorder.ask(journeys.flatMap(({ reads }) => reads?.questions ?? []));

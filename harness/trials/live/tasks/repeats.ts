@@ -64,7 +64,9 @@ export async function* seekRareRefunds(lane: Lane): Task {
     const findingOf = (one: Pick<Ending, 'seen'>): JudgedEnding | undefined =>
       one.seen && !('race' in one.seen) ? oracle.assess(loadObservation(one)).finding : undefined;
     const isSettled = (one: JudgedEnding): boolean =>
-      endings.some((ending) => verdictOfEnding(ending) === 'invalid' && ['stuck', sortOf(one)].includes(sortOf(ending)));
+      endings.some(
+        (ending) => verdictOfEnding(ending) === 'invalid' && ['stuck', sortOf(one)].includes(sortOf(ending)),
+      );
     const unconfirmed = endings.filter(({ isConfirmed }) => isConfirmed === false);
     const [ofTrials = [], between = []] = [unconfirmed, ofControls].map((some) =>
       some.map(findingOf).filter(refundsTwice),

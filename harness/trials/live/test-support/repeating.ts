@@ -16,7 +16,10 @@ const storing = (entriesOf: (number: number, isRepaired: boolean) => readonly En
 const store = (db: Clients, id: string, entries: readonly Entry[]): Promise<unknown> =>
   db.transaction(
     id,
-    entries.map(([table, row], at) => [`INSERT ${table}`, (rows) => Boolean(rows.set(`${id} ${at}`, { order: id, ...row }))]),
+    entries.map(([table, row], at) => [
+      `INSERT ${table}`,
+      (rows) => Boolean(rows.set(`${id} ${at}`, { order: id, ...row })),
+    ]),
   );
 
 const charge = (cents: number): Entry => ['charges', { cents }];
@@ -32,18 +35,19 @@ export const repeating = {
   'often refunds twice': refunding((number) => number % 2 === 0),
   'at times refunds twice': refunding((number) => number % 7 === 2),
   'once refunds twice': refunding((number) => number === 2),
-  'later refunds twice': refunding((number) => number > 7 && number % 3 === 0),
+  'later refunds twice': refunding((number) => number > 6 && number % 3 === 1),
+  'yet later refunds twice': refunding((number) => number > 6 && number % 3 === 2),
   'two payments, two refunds': storing(() => [charge(900), charge(900), refund(900), refund(900)]),
   'two partial refunds': storing(() => [charge(900), refund(450), refund(450)]),
   'two partial refunds beside a small payment': storing(() => [charge(900), charge(450), refund(450), refund(450)]),
   'a refund with two lines': storing(() => [charge(900), refund(900), ['refund_lines'], ['refund_lines']]),
   'at times pays out twice': storing((number) => twiceIf(number % 4 === 2, ['payouts', { cents: 900 }])),
   'at times sends two parcels': storing((number) => twiceIf(number % 3 === 2, ['parcels'])),
-  'at times mails twice': {
+  'at times calls twice': {
     async serve({ db, fresh }, id) {
       const count = await db.select('orders', ({ size }) => size, id);
       await store(db, id, [['orders']]);
-      for (let left = count % 3 === 1 ? 2 : 1; left > 0; left -= 1) await db.post(id, '/mails', fresh());
+      for (let left = count % 3 === 1 ? 2 : 1; left > 0; left -= 1) await db.post(id, '/quotes', fresh());
       return 201;
     },
   },
