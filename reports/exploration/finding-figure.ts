@@ -7,7 +7,7 @@ import { verdictMark } from '../text/colour.ts';
 import { plural, upperFirst } from '../text/format.ts';
 import { differenceOf, differenceTitle, rulingsFor, type ShownEnding, sentenceOf, toldOf, whenOf } from './endings.ts';
 import { markOf } from './finding-text.ts';
-import { callersOf, excerptOf, headlineWithStatus, placeOfSite, type ShownFinding } from './findings.ts';
+import { callersOf, excerptOf, headlineWithStatus, isUndone, placeOfSite, type ShownFinding } from './findings.ts';
 import { scheduleFigure } from './schedule.ts';
 import { classOf } from './table-figure.ts';
 
@@ -35,7 +35,7 @@ export function findingItem(finding: ShownFinding, acceptFile: string): Markup {
 ${lines.length === 0 ? undefined : html`<pre class="difference source">${lines}</pre>`}`;
   });
   return html`<li id="finding-${id}"><h3 class="finding-title">${signOf(finding)}<span>${prose(headlineWithStatus(finding))}</span></h3>
-<div${lead && html` id="ending-${lead.letter}"`}><p class="lead">${prose(sentence)}.</p><p class="small quiet">${extent}. ${lead?.standing}</p>
+<div${lead && html` id="ending-${lead.letter}"`}><p class="lead">${prose(sentence)}.</p><p class="small quiet">${extent}. ${isUndone(finding) ? undefined : lead?.standing}</p>
 ${finding.quotes?.map((text) => html`<p class="under">${prose(text)}</p>`)}${code}${crash && html`<pre class="difference">${crash.stack.map((line) => html`<span>${line}</span>`)}</pre>`}
 ${advice && html`<p class="under">${advice}</p>`}
 ${recheckCommand && html`<p class="small under">After a fix:</p>${command(recheckCommand)}`}
@@ -62,7 +62,7 @@ function endingBody(ending: ShownEnding, acceptFile: string, isWorst: boolean): 
   const lines = differenceLines(ending, false);
   return html`${ending.place && html`<p class="small under"><span class="quiet">At:</span> <code>${ending.place}</code></p>`}
 ${told && html`<p class="small under"><span class="quiet">The customer of ${ending.journey} was told:</span> <code>${told}</code></p>`}
-${ending.brokenRows && html`<p class="small quiet">Its query returns:</p><pre class="difference">${ending.brokenRows.join('\n')}</pre>`}
+${ending.brokenRows && html`<p class="small quiet">Its query returns:</p><pre class="difference">${ending.brokenRows.map((row) => html`<span>${row}</span>`)}</pre>`}
 ${lines.length === 0 ? undefined : html`<p class="small quiet">${differenceTitle(ending)}:</p><pre class="difference">${lines}</pre>`}
 ${ending.brief && html`<details><summary>All rows, with all columns</summary><pre class="difference">${differenceLines(ending, true)}</pre></details>`}
 ${schedule && html`<details${isWorst ? html` open` : undefined}><summary>How it happened</summary>${scheduleFigure(schedule)}</details>`}

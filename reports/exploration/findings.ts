@@ -63,7 +63,8 @@ function extentOf(endings: readonly ShownEnding[], trials: readonly Trial[]): st
   const signs = letters.length > lettersMax ? `${letters[0]} to ${letters.at(-1)}` : letters.join(', ');
   const [lead] = endings;
   // Any other status is in the headline.
-  const seen = lead?.verdict === 'invalid' ? `${upperFirst(lead.status)}, in` : 'In';
+  const seen =
+    lead?.verdict === 'invalid' ? `${upperFirst(lead.status)}, in` : isUndone({ endings }) ? 'Passes, in' : 'In';
   return trials.length === 0
     ? 'In no trial'
     : `${seen} ${plural(trials.length, 'trial')} of ${where}${signs && ` (${signs})`}`;
@@ -72,7 +73,7 @@ function extentOf(endings: readonly ShownEnding[], trials: readonly Trial[]): st
 function extentUnderLoad(endings: readonly ShownEnding[], trials: readonly Trial[]): string {
   const [lead] = endings;
   const status = lead?.verdict === 'invalid' && lead.status !== 'broken' ? `${lead.status}, ` : '';
-  return upperFirst(`${status}${reachOf(endings, trials)}`);
+  return upperFirst(`${isUndone({ endings }) ? 'passes, ' : status}${reachOf(endings, trials)}`);
 }
 
 function settlementOf({ policy, endings: [lead], isSettled }: Finding, acceptFile: string): Snippet | undefined {

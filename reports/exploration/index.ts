@@ -3,7 +3,8 @@
  */
 export { whenOf } from './endings.ts';
 export { findingsFile } from './findings-file.ts';
-export { learnedIn, learnedLines } from './learned.ts';
+export { learnedIn } from './learned.ts';
+export { learnedLines } from './learned-text.ts';
 export {
   conclusionLines,
   endingText,

@@ -9,7 +9,8 @@ import { explored, mixed } from '../test-support/explorations.ts';
 import { collectingOutput, hostile } from '../test-support/small.ts';
 import type { ReportInput } from '../types.ts';
 import { findingsMarkdown } from './findings-file.ts';
-import { learnedIn, learnedLines } from './learned.ts';
+import { learnedIn } from './learned.ts';
+import { learnedLines } from './learned-text.ts';
 import { plainStyle } from './text.ts';
 
 const page = (of: ReportInput): Promise<string> => reportPage(of, { script: '', style: '' }, [], {});
@@ -33,7 +34,7 @@ const learnedWith = (more: string): Exploration => ({
 });
 
 it('has a line for each table, then what is not compared, and how to correct a role', () => {
-  expect(learnedLines(learnedIn(learnedWith('')), plainStyle).slice(0, -1)).toEqual([
+  expect(learnedLines(learnedIn(learnedWith('')), plainStyle)).toEqual([
     'What one customer leaves, and the role of each table',
     '  carts   record  nothing in the end',
     '  ledger  money   2 × cents=5 (amount: cents)',

@@ -7,7 +7,7 @@ import type { PageContent } from '../html/section.ts';
 import { upperFirst } from '../text/format.ts';
 import type { ReportInput } from '../types.ts';
 import { findingItem, findingSummary } from './finding-figure.ts';
-import { learnedFigure } from './learned.ts';
+import { learnedFigure } from './learned-figure.ts';
 import { tablesFigure } from './table-figure.ts';
 import { type ExplorationView, verdictOfResult } from './view.ts';
 

@@ -1,5 +1,5 @@
 /** The table seam × failure of each journey. A cell has passed only if its trial was run. */
-import { type Exploration, isCompensated, type Seam, type Trial } from '../../core/evidence/exploration.ts';
+import { type Exploration, hasNoFault, isCompensated, type Seam, type Trial } from '../../core/evidence/exploration.ts';
 import type { Verdict } from '../../core/history/index.ts';
 import { verdictMark } from '../text/colour.ts';
 import { formatCount, plural } from '../text/format.ts';
@@ -107,7 +107,7 @@ const seamKey = ({ from, to, request }: Seam): string => JSON.stringify([from, t
 
 export function tablesOf({ journeys, failures }: Exploration, cells: readonly Cell[]): readonly Table[] {
   return journeys.map(({ name, seams, effects, passing = [] }) => {
-    const own = cells.filter(({ trial }) => trial.journey === name);
+    const own = cells.filter(({ trial }) => trial.journey === name && !hasNoFault(trial));
     const rows = new Map(seams.map((seam) => [seamKey(seam), { seam, cells: new Map<string, Cell>() }]));
     for (const cell of own) {
       const [first, second] = cell.trial.failures;
@@ -191,7 +191,8 @@ const keyOrder: readonly Cell['state'][] = [
 
 /** What the signs mean, with the number of trials that have each. */
 export function keyOf(cells: readonly Cell[]): readonly Pick<Cell, 'sign' | 'verdict' | 'meaning'>[] {
-  const sorted = cells.toSorted(
+  const shown = cells.filter(({ trial }) => !hasNoFault(trial));
+  const sorted = shown.toSorted(
     (a, b) =>
       keyOrder.indexOf(a.state) - keyOrder.indexOf(b.state) ||
       a.sign.length - b.sign.length ||

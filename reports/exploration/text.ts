@@ -6,7 +6,8 @@ import { quietLines, snippetLines } from './ending-text.ts';
 import type { ShownEnding } from './endings.ts';
 import { type Detail, endingLines, findingLines } from './finding-text.ts';
 import type { ShownFinding } from './findings.ts';
-import { learnedLines, masked } from './learned.ts';
+import { masked } from './learned.ts';
+import { learnedLines } from './learned-text.ts';
 import { hanging, type TextStyle, tableParagraphs } from './table-text.ts';
 import { type ExplorationView, verdictOfResult } from './view.ts';
 

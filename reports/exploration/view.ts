@@ -1,6 +1,13 @@
 /** What an exploration showed, in the words that the terminal, the report, the page of runs and CI share. */
 
-import { byTable, type Exploration, endedEarly, hasNoFault, questionsOf, type Rechecked } from '../../core/evidence/exploration.ts';
+import {
+  byTable,
+  type Exploration,
+  endedEarly,
+  hasNoFault,
+  questionsOf,
+  type Rechecked,
+} from '../../core/evidence/exploration.ts';
 import type { Verdict } from '../../core/history/index.ts';
 import { dueQuestionsOf } from '../findings/index.ts';
 import { formatCount, formatDuration, plural, shellWord } from '../text/format.ts';

@@ -24,17 +24,20 @@ describe.each(['explore', 'test'])('harness %s', (command) => {
       },
     );
 
-  it.each<RaceName>(['always refunds twice', 'often refunds twice', 'at times refunds twice', 'later refunds twice', 'yet later refunds twice'])(
-    'is invalid without faults if the system %s, and the baseline has one refund',
-    async (name) => {
-      const found = await run(name);
-      expect([found.verdict, tablesOf(found)], found.summary).toEqual(['invalid', ['charges', 'orders', 'refunds']]);
-      expect(findingsOf(found).map(({ headline }) => headline)).toEqual([
-        expect.stringMatching(/^Doubled: .* refunds twice without faults$/),
-      ]);
-      expect(heldIn(found.log)).toEqual([]);
-    },
-  );
+  it.each<RaceName>([
+    'always refunds twice',
+    'often refunds twice',
+    'at times refunds twice',
+    'later refunds twice',
+    'yet later refunds twice',
+  ])('is invalid without faults if the system %s, and the baseline has one refund', async (name) => {
+    const found = await run(name);
+    expect([found.verdict, tablesOf(found)], found.summary).toEqual(['invalid', ['charges', 'orders', 'refunds']]);
+    expect(findingsOf(found).map(({ headline }) => headline)).toEqual([
+      expect.stringMatching(/^Doubled: .* refunds twice without faults$/),
+    ]);
+    expect(heldIn(found.log)).toEqual([]);
+  });
 
   it('leaves a second refund that never comes again to review', async () => {
     const found = await run('once refunds twice');
@@ -54,7 +57,10 @@ describe.each(['explore', 'test'])('harness %s', (command) => {
 
   it('is invalid if only some runs repeat other money', async () => {
     const found = await run('at times pays out twice');
-    expect([findingsOf(found).map(({ verdict }) => verdict), tablesOf(found)]).toEqual([['invalid'], ['orders', 'payouts']]);
+    expect([findingsOf(found).map(({ verdict }) => verdict), tablesOf(found)]).toEqual([
+      ['invalid'],
+      ['orders', 'payouts'],
+    ]);
   });
 
   it('asks for one review of any other repeat, and blames no trial for it', async () => {

@@ -64,9 +64,9 @@ async function* rehearse(lane: Lane, load: Load): Task<Rehearsal> {
   const inStep = async (crowd: Crowd): Promise<void> => {
     for (const journey of withSteps) await crowd.together(size, [journey]).finally(answerInStep(crowd));
   };
-  const needsSecond = size > 1 && withSteps.length > 0 && problemIn(first) === undefined;
+  const needsSecond = size > 1 && withSteps.length > 0 && problemIn(first, journeys) === undefined;
   const last = needsSecond ? yield* withoutFaults(lane, 'rehearsal', inStep) : first;
-  const problem = problemIn(last);
+  const problem = problemIn(last, journeys);
   for (const harm of last.harms) if (!isMixUp(harm, last)) await recordWithoutFaults(lane, harm);
   if (problem === undefined) {
     const writes = writesIn(lane, first);
@@ -103,9 +103,14 @@ async function* withoutFaults(
   return { ...crowded, ...(await crowded.lookAgain()) };
 }
 
-function problemIn({ look, harms }: Crowded): string | undefined {
+function problemIn({ look, harms }: Crowded, journeys: readonly Learned[]): string | undefined {
+  // What single customers get twice as well says nothing about several at once.
+  const repeated = tablesOf(journeys.flatMap(({ repeats }) => repeats?.runs.flatMap(({ copies }) => copies) ?? []));
+  const others = harms.filter(
+    ({ ending }) => ending.harmed?.is !== 'doubled' || !repeated.includes(ending.harmed.table),
+  );
   const complaint = look.customers.find(({ customer }) => customer.complaint)?.customer.complaint;
-  const harm = harms.find(({ ending }) => isOpen(ending) && (ending.kind !== 'review' || ending.excuses));
+  const harm = others.find(({ ending }) => isOpen(ending) && (ending.kind !== 'review' || ending.excuses));
   return complaint?.text.replace('no longer', 'not') ?? harm?.ending.summary;
 }
 
