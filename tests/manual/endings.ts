@@ -124,7 +124,7 @@ is a \`hold\`, a \`delivery\`, a moved \`stock\` or \`balance\`, or a \`purchase
 undone, and \`invalid\`. If any other row stays, or a refund is smaller than its payment, the ending is to review: a fee
 may be kept on purpose.
 
-To forbid a compensation, [\`reject\`](accept-file.md#accept-and-reject) its ending.`;
+In \`--json\`, its finding has \`isCompensated\`. To forbid a compensation, [\`reject\`](accept-file.md#accept-and-reject) its ending.`;
 
 const reachInWords = (reach: Reach): string =>
   typeof reach === 'string'
