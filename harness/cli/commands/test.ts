@@ -34,7 +34,7 @@ export const testCommand: Command = {
       group: 'Faults',
       kind: 'switch',
       description:
-        'Print the schedule, and inject nothing. For a plan of faults, the system is started, and what it has learned is printed too',
+        'Print the schedule, and inject nothing. For a plan of faults, the system is started and learned first',
     },
     {
       name: 'live',
