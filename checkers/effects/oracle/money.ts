@@ -77,7 +77,7 @@ export interface Refunds {
 
 /** Pairs each payment with one refund. Only what is `unfamiliar` can be an entry that takes another back. */
 export function refundsIn(effects: State, unfamiliar: State): Refunds {
-  const money = effects.filter((one) => isMoney(one) && isNewRecord(one));
+  const money = effects.filter((one) => (isMoney(one) || mayTakeMoney(one)) && isNewRecord(one));
   const isReversal = (one: Effect): boolean => unfamiliar.includes(one) && money.some((paid) => returns(one, paid));
   const free = money.filter((one) => isRefund(one) || isReversal(one));
   const payments = money.filter((one) => !free.includes(one) && !hasRole(one, 'refund'));
