@@ -11,7 +11,8 @@ export const fixes = {
   reconciliation: 'reconciliation: store the intent first, and let a job ask the provider what came of it',
   compensation: 'a compensation for each step that may have happened, also for one whose response never came',
   'step-down': 'renew a lease only if its owner is still this node, and stop leading at the first refusal',
-  'enforced-key': 'the key was the same in each try, so let the receiver store it in the transaction of its work',
+  'enforced-key':
+    'the key was the same in each try, so let the receiver store it under a unique index, in the transaction of its work',
   expiry: 'an expiry for what is cached, so that reads come back to what is stored',
   'error-handling': 'handle the error: replace the broken connection, and fail or retry the work that was under way',
 } as const;

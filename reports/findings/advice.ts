@@ -3,22 +3,16 @@ import { breaksPromise, type Ending, type Exploration, endingKinds } from '../..
 import type { FixName } from '../../core/evidence/fixes.ts';
 import type { Placed } from './causes.ts';
 import { messageAt } from './consumer.ts';
+import { fixOfKeys, lacksLease, lacksOutbox } from './safeguards.ts';
 import { isPayment } from './severity.ts';
 import { writes } from './writes.ts';
 
 export function fixOf(lead: Placed, exploration: Exploration): FixName | undefined {
   const fix = fixByHarmOf(lead, exploration);
-  const { story = {}, journey } = lead.ending;
-  if (fix === 'idempotency-key' && 'hasStableKeys' in story) return 'enforced-key';
-  return fix === 'outbox' && hasOutbox(journey, lead.trials[0]?.failures[0]?.seam.from, exploration) ? undefined : fix;
+  if (fix === 'idempotency-key') return fixOfKeys(lead, exploration);
+  if (fix === 'outbox') return lacksOutbox(lead, exploration) ? fix : undefined;
+  return fix !== 'lease' || lacksLease(lead, exploration) ? fix : undefined;
 }
-
-/** Then the outbox is there but doesn't work, as when it marks a message as sent before it has been confirmed. */
-const hasOutbox = (journey: string, service: string | undefined, { journeys }: Exploration): boolean =>
-  journeys.some(
-    ({ name, seams }) =>
-      name === journey && seams.some(({ from, request }) => from === service && /outbox/i.test(request)),
-  );
 
 function fixByHarmOf(lead: Placed, exploration: Exploration): FixName | undefined {
   const { kind, harmed, wentOn, declinedCharge } = lead.ending;

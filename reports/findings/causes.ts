@@ -41,8 +41,10 @@ export function stepAt<One extends Seam>(seam: Seam, seams: readonly One[]): One
   const steps = seams.slice(0, at + 1).filter(({ from }) => from === client);
   const last = steps.at(-1);
   const isServed = last === seams[at] || seams[at]?.during?.endsWith(` serves ${last?.request}`) === true;
-  const isWrite = ({ request }: Seam): boolean =>
-    !isRead(request) || seams.some((one) => one.during?.endsWith(` serves ${request}`) && handsOver.test(one.request));
+  const isWrite = ({ request, isWritingRead }: Seam): boolean =>
+    isWritingRead === true ||
+    !isRead(request) ||
+    seams.some((one) => one.during?.endsWith(` serves ${request}`) && handsOver.test(one.request));
   return isServed ? last : (steps.findLast(isWrite) ?? last);
 }
 

@@ -4,9 +4,9 @@ import { isSameSeam } from './causes.ts';
 import { writes } from './writes.ts';
 
 /** As the proxies name them for AMQP, NATS, Kafka and Redis streams. */
-const isDelivery = ({ request }: Seam): boolean => /^(?:deliver|pull|Fetch|XREADGROUP)\b/.test(request);
+export const isDelivery = ({ request }: Seam): boolean => /^(?:deliver|pull|Fetch|XREADGROUP)\b/.test(request);
 const isAck = ({ request }: Seam): boolean => /^(?:ack|OffsetCommit|XACK|XACKDEL)\b/.test(request);
-const bringsWork = (seam: Seam): boolean => isDelivery(seam) || seam.request.includes('(poll)');
+export const bringsWork = (seam: Seam): boolean => isDelivery(seam) || seam.request.includes('(poll)');
 
 /**
  * `undefined`: the failure has not hit a consumer at the message for which it writes `table`. `acknowledged`: it has,

@@ -15,6 +15,8 @@ export interface Seam {
   readonly statement?: string;
   /** What its caller was working on, if that is certain: `while it serves POST /orders`. */
   readonly during?: string;
+  /** It is a customer's GET that has written in every run without faults. */
+  readonly isWritingRead?: true;
   /** The line that sends it, then at most two more of its stack. Only the seams of a journey have them. */
   readonly sites?: readonly CallSite[];
 }

@@ -6,7 +6,7 @@ import { defined } from '../../../core/util/defined.ts';
 import type { Learned } from './baseline.ts';
 import { contextOf } from './seam-context.ts';
 
-export function journeyOf({ name, seams, steps, states, path, sight }: Learned): ExploredJourney {
+export function journeyOf({ name, seams, steps, states, path, sight, reads }: Learned): ExploredJourney {
   const final = states.at(-1) ?? [];
   const passing = distinct(formsOn(path)).filter((form) => !isAmong(form, final));
   const transactions = seams.map(({ record }) => record?.transaction);
@@ -15,7 +15,13 @@ export function journeyOf({ name, seams, steps, states, path, sight }: Learned):
     seams: seams.map((seam) => {
       const { from, to, request, record, view, sites } = seam;
       const transaction = record?.transaction === undefined ? undefined : transactions.indexOf(record.transaction);
-      return { from, to, request, ...contextOf(seam, seams), ...defined({ sites, shape: view?.shape, transaction }) };
+      return {
+        from,
+        to,
+        request,
+        ...contextOf(seam, seams, reads?.writing),
+        ...defined({ sites, shape: view?.shape, transaction }),
+      };
     }),
     effects: linesOf(final),
     passing: [...new Set(passing.flatMap((form) => briefly([form], final)))],

@@ -12,6 +12,7 @@ export { namesOf } from './read-effects.ts';
 export { type Recalled, recall, visitEarly } from './recall.ts';
 export { forgetLastRun } from './recovery.ts';
 export type { Scope } from './scope.ts';
+export { statementOf } from './seam-context.ts';
 export { type Disturbance, learnSideEffects, mayBeSideEffect } from './side-effects.ts';
 export { learnSource } from './suite.ts';
 export { aboutTables, failedCallsOf, rowsInsertedBy } from './tables.ts';

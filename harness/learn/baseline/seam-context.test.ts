@@ -13,7 +13,7 @@ function seam(link: string, request: string, [atMs, respondedAt]: number[], more
     respondedAt,
     ...more,
   };
-  return { from, to, request, atMs, isPoll, record } as SeenSeam;
+  return { from, to, request, name: request.replace(/ #\d+$/, ''), atMs, isPoll, record } as SeenSeam;
 }
 
 it('a seam has its statement, and the request or job in which it came', () => {
@@ -40,6 +40,21 @@ it('names no request if its caller was serving two', () => {
     seam('api>db', 'COMMIT', [2, 3]),
   ];
   expect(contextOf(seams[2] as SeenSeam, seams)).toEqual({});
+});
+
+it("takes a job's write for none of the poll that its node was serving, unless that GET writes", () => {
+  const seams = [
+    seam('api>db', 'UPDATE jobs (poll)', [0, 1], {}, true),
+    seam('client>api', 'GET /orders/:id', [2, 5]),
+    seam('api>db', 'COMMIT', [3, 4], { effect: 'applied' }),
+    seam('client>api', 'GET /orders/:id #2', [6, 7]),
+  ];
+  const [, get, commit] = seams as [SeenSeam, SeenSeam, SeenSeam];
+  expect([get, commit].map((one) => contextOf(one, seams))).toEqual([{}, {}]);
+  expect([get, commit].map((one) => contextOf(one, seams, [get.name]))).toEqual([
+    { isWritingRead: true },
+    { during: 'while api serves GET /orders/:id' },
+  ]);
 });
 
 it.each([

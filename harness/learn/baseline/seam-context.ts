@@ -1,7 +1,10 @@
 /** What tells a reader where in the code a seam is. `UPDATE customers #5` alone would make them count. */
+import { withoutCodes } from '../../../checkers/effects/index.ts';
 import type { Seam } from '../../../core/evidence/exploration.ts';
+import { isRead } from '../../../core/evidence/steps.ts';
 import { defined } from '../../../core/util/defined.ts';
-import type { SeenSeam } from '../../plan/index.ts';
+import { clients } from '../../../nemesis/index.ts';
+import { bringsWork, type SeenSeam } from '../../plan/index.ts';
 
 /** The proxies record no more of a statement. */
 const recordedLength = 200;
@@ -11,11 +14,24 @@ const literals = {
   mysql: /(['"])(?:(?!\1)[^\\]|\\.|\1\1)*(?:\1|\\?$)/g,
 };
 
-export const contextOf = (seam: SeenSeam, all: readonly SeenSeam[]): Pick<Seam, 'statement' | 'during'> =>
-  defined({ statement: statementOf(seam), during: workOf(seam, all) });
+/** `writingReads`: the names of the customer's GETs that write. */
+export function contextOf(
+  seam: SeenSeam,
+  all: readonly SeenSeam[],
+  writingReads: readonly string[] = [],
+): Pick<Seam, 'statement' | 'during' | 'isWritingRead'> {
+  const isGet = ({ from, name }: SeenSeam): boolean => from === clients && isRead(name);
+  const writes = (one: SeenSeam): boolean => isGet(one) && writingReads.includes(withoutCodes(one.name));
+  const isPoll = (one: SeenSeam): boolean =>
+    isGet(one) && !writes(one) && all.some((other) => other !== one && isGet(other) && other.name === one.name);
+  return {
+    ...defined({ statement: statementOf(seam), during: workOf(seam, all, isPoll) }),
+    ...(writes(seam) && { isWritingRead: true }),
+  };
+}
 
 /** Without its literals, which are those of a run without faults, and may be secret. */
-function statementOf({ record }: SeenSeam): string | undefined {
+export function statementOf({ record }: SeenSeam): string | undefined {
   if (record?.protocol !== 'postgres' && record?.protocol !== 'mysql') return undefined;
   const text = record.path.replace(/\s+/g, ' ').trim().replace(literals[record.protocol], '?');
   // A COMMIT has its statements in its name.
@@ -26,11 +42,18 @@ function statementOf({ record }: SeenSeam): string | undefined {
 }
 
 /** The only request that its caller was serving, or else the last thing that set it to work. */
-function workOf({ from, record, atMs }: SeenSeam, all: readonly SeenSeam[]): string | undefined {
+function workOf(
+  { from, record, atMs }: SeenSeam,
+  all: readonly SeenSeam[],
+  isPoll: (step: SeenSeam) => boolean,
+): string | undefined {
   if (record === undefined) return undefined;
   const earlier = all.filter((one) => one.atMs < atMs);
   const served = earlier.filter((one) => one.record?.to === record.from && one.record.purpose !== 'delivery');
+  // A node that both serves and works may write for a job just while the customer asks for its result.
+  const mayBeOfJob = record.effect !== 'none' && all.some((one) => one.record?.from === record.from && bringsWork(one));
   const open = served.filter((one) => (one.record?.respondedAt ?? 0) > record.receivedAt);
+  if (mayBeOfJob && open.some(isPoll)) return undefined;
   if (open.length > 0) return open.length === 1 ? `while ${from} serves ${open[0]?.request}` : undefined;
   const isJob = (one: SeenSeam): boolean =>
     one.record?.from === record.from && ((one.isPoll && !one.isLock) || one.record.purpose === 'delivery');
