@@ -133,7 +133,12 @@ describe('explore', () => {
     const first = await explored({ command, only: 'lost-response api>' });
     expect(first).toMatchObject({
       verdict: 'unknown',
-      questions: [{ name: 'exit-77', text: expect.stringContaining('ended with 77 ("no button "Pay"")') }],
+      questions: [
+        {
+          name: 'exit-77',
+          text: expect.stringMatching(/ended with 77 \("no button "Pay""\); its last request, .* got 2\d\d \S/),
+        },
+      ],
     });
     const acceptFile = path.join(directory.path, 'exit.yaml');
     writeFileSync(acceptFile, 'ignore: { exit-77: it always does }');

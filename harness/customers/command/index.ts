@@ -168,7 +168,7 @@ async function visit(place: Place, command: Known, customer: Customer): Promise<
   if (isFaultFree) known.usualSteps = steps.map((step) => step.name);
   if (isFaultFree && mayAbandon && (waits || (await executing).isSuccess)) abandoned.learn(steps, sent, mayAbandon);
   const seen = known.forms.steady(abandoned.mark(steps, sent), isFaultFree === true);
-  const ran = { run, command, known, customer, gate, seen, sent };
+  const ran = { run, command, known, customer, gate, seen, sent, watch };
   const overAt = run.clock.now();
   const always = {
     onDone(): void {

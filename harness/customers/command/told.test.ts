@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
+import { Secrets } from '../../../core/secrets/index.ts';
 import type { Run } from '../../runs/index.ts';
-import { inWords, whereUrlPoints } from './told.ts';
+import { inWords, responsesInWords, whereUrlPoints } from './told.ts';
 
 const run = { secrets: { shown: (lines: readonly string[]) => lines } } as unknown as Run;
 const after = (...lastLines: string[]): string =>
@@ -28,4 +29,19 @@ it.each([
 
 it('quotes the last lines of any other command', () => {
   expect(after('a', 'b', 'c', 'd', 'at main')).toBe('failed ("b ⏎ c ⏎ d")');
+});
+
+it.each([
+  [false, [201, 422], ['its last request, GET /1, got 422 {"error":"no sku","password":"***"}']],
+  [
+    false,
+    [500, undefined],
+    [expect.stringMatching(/^GET \/0 got 500 \{/), 'its last request, GET /1, got no response'],
+  ],
+  [true, [500, 200], [expect.stringMatching(/^GET \/0 got 500 \{/)]],
+  [true, [404, 200], []],
+])('shows the responses that may explain a failure: success %s after %j', (isSuccess, statuses, expected) => {
+  const sent = statuses.map((status, at) => ({ receivedAt: at, name: `GET /${at}`, ...(status && { status }) }));
+  const watch = { bodyOf: () => '{"error":"no sku","password":"hunter2hunter2"}' };
+  expect(responsesInWords({ run: { secrets: new Secrets() } as Run, sent, watch }, { isSuccess })).toEqual(expected);
 });

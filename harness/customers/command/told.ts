@@ -2,6 +2,7 @@
 
 import path from 'node:path';
 import { nameOfPart, testFailed } from '../../../checkers/effects/index.ts';
+import { clipped } from '../../../core/evidence/excerpts.ts';
 import type { Question } from '../../../core/evidence/exploration.ts';
 import type { ToldStep } from '../../../core/evidence/steps.ts';
 import { defined } from '../../../core/util/defined.ts';
@@ -16,9 +17,10 @@ import type { Forms } from './forms.ts';
 import type { Gate } from './gate.ts';
 import { isToStore, type Outline, outlineOf } from './outline.ts';
 import type { Pace } from './pace.ts';
-import { failedPageData, type SeenStep, type Sent, withExpectedErrors } from './steps.ts';
+import { failedPageData, isPageData, type SeenStep, type Sent, withExpectedErrors } from './steps.ts';
 import type { Command } from './suites/index.ts';
 import { questionsOnSteps } from './unconfirmed.ts';
+import type { Watch } from './watch.ts';
 
 /** What is known of a command, across the instances of the system. */
 export interface Known extends Command {
@@ -52,6 +54,7 @@ interface Ran {
   readonly gate: Gate;
   readonly sent: readonly Sent[];
   readonly seen: readonly SeenStep[];
+  readonly watch: Pick<Watch, 'bodyOf'>;
 }
 
 export const passed: Executed = { isSuccess: true, exit: '0', how: 'ended with 0', lastLines: [] };
@@ -70,8 +73,10 @@ export function toldIn(ran: Ran, executed: Executed): Omit<Visit, 'mayRetry' | '
     (step): ToldStep =>
       step.outcome === 'no answer' && !isBrowser && !command.isOneTest ? { ...step, mayEndTest: true } : step,
   );
+  const responses = isFaultFree ? responsesInWords(ran, executed) : [];
+  const failure = [inWords(executed, run), ...responses].join('; ');
   const failedExit =
-    questionOn(command, executed, run) ?? (sent.length > 0 ? questionOnStores(command.name, gate) : undefined);
+    questionOn(command, executed, failure, run) ?? (sent.length > 0 ? questionOnStores(command.name, gate) : undefined);
   const mayDoNothing = isOfSuite && executed.isSuccess && isFaultFree && !gate.hasMade;
   const isIdle = sent.length === 0 && failedSetUp === undefined && !mayDoNothing;
   const awaited = sent.filter(
@@ -87,10 +92,29 @@ export function toldIn(ran: Ran, executed: Executed): Omit<Visit, 'mayRetry' | '
       failedExit,
       failedTest: failureOf(executed, awaited, run.secrets),
       mistake: isIdle ? whyIdle(ran, executed) : undefined,
-      firstError:
-        executed.isSuccess || isIdle ? undefined : `the command ${inWords(executed, run)}${whereUrlPoints(run)}`,
+      firstError: executed.isSuccess || isIdle ? responses[0] : `the command ${failure}${whereUrlPoints(run)}`,
     }),
   };
+}
+
+/**
+ * What may explain why a command has failed: its last request, and before that the first that got a server's error.
+ * `curl -f` prints no body, and a script may go on with a missing id.
+ */
+export function responsesInWords(
+  { run, sent, watch }: Pick<Ran, 'run' | 'sent' | 'watch'>,
+  { isSuccess }: Pick<Executed, 'isSuccess'>,
+): readonly string[] {
+  const got = (one: Sent): string => {
+    const body = clipped(run.secrets.shown(watch.bodyOf(one), 'strict'));
+    return one.status === undefined ? 'got no response' : `got ${one.status}${body && ` ${body}`}`;
+  };
+  const last = isSuccess ? undefined : sent.findLast((one) => !isPageData(one));
+  const broken = sent.find((one) => (one.status ?? 0) >= 500 && one.name !== last?.name && !isPageData(one));
+  return [
+    ...(broken ? [`${broken.name} ${got(broken)}`] : []),
+    ...(last ? [`its last request, ${last.name}, ${got(last)}`] : []),
+  ];
 }
 
 export function contactIn({ run, command, gate, seen }: Ran, executed: Executed): Contact {
@@ -164,14 +188,18 @@ export function whereUrlPoints({ target, deploymentOptions }: Run): string {
   return others.length === 0 ? '' : `; $SEAMPROOF_URL points at ${target.clientRole}, not at ${others.join(' or ')}`;
 }
 
-function questionOn({ name, isOfSuite }: Command, executed: Executed, run: Run): Question | undefined {
-  const { isSuccess, exit } = executed;
+function questionOn(
+  { name, isOfSuite }: Command,
+  { isSuccess, exit }: Executed,
+  failure: string,
+  run: Run,
+): Question | undefined {
   if (isSuccess) return undefined;
   const advice = exit === 'deadline' ? 'raise --op-deadline' : isOfSuite ? 'make it pass alone' : 'fix it';
   // An answer for one test must not stand for the others.
   const key = isOfSuite ? `exit-${exit}-of-${name}` : `exit-${exit}`;
   return {
     name: key,
-    text: `without faults, ${name} ${inWords(executed, run)}, so it may not get to all its steps; ${advice}, or ignore ${key} if that is expected${whereUrlPoints(run)}`,
+    text: `without faults, ${name} ${failure}. So it may not get to all its steps; ${advice}, or ignore ${key} if that is expected${whereUrlPoints(run)}`,
   };
 }

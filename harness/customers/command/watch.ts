@@ -1,5 +1,6 @@
 /** Follows the requests of one run of a program, and holds its steps for a customer who pauses. */
 import type { RequestView } from '../../../core/contracts/links.ts';
+import { bodyOf } from '../../../core/evidence/excerpts.ts';
 import { copyLabel, type TrafficRecord } from '../../../core/evidence/index.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
 import { clients } from '../../../nemesis/index.ts';
@@ -8,6 +9,8 @@ import { isPageData, type Sent } from './steps.ts';
 
 /** Gets the views up to and with the step. */
 type Hold = (name: string, views: readonly RequestView[]) => Promise<void>;
+
+const responseBytesMax = 4096;
 
 export class Watch {
   /** The requests that no fault has hit. */
@@ -20,6 +23,8 @@ export class Watch {
   readonly #hold: Hold | undefined;
   /** When the requests of the journey arrived. Those of fixtures and of other parts are not among them. */
   readonly #own = new Set<number>();
+  /** The beginning of each response, by the arrival of its request. */
+  readonly #responses = new Map<number, string>();
   readonly #beganAt: number;
   /** Until when requests were in flight, and until when the harness held one. */
   #busyUntil: number | undefined;
@@ -68,8 +73,19 @@ export class Watch {
   take(request: RequestView): Promise<void> | undefined {
     if (!this.owns(request)) return undefined;
     this.views.push(request);
+    const { receivedAt, readResponse } = request;
+    request.readResponse = (bytes) => {
+      readResponse?.(bytes);
+      const text = this.#responses.get(receivedAt) ?? '';
+      this.#responses.set(receivedAt, text + bytes.toString('utf8', 0, Math.max(0, responseBytesMax - text.length)));
+    };
     if (this.#hold === undefined || isPageData(request)) return undefined;
     return this.timed(this.#hold(request.name ?? '', [...this.views]));
+  }
+
+  /** Not masked. Empty if it is no text. */
+  bodyOf({ receivedAt }: Sent): string {
+    return bodyOf(this.#responses.get(receivedAt) ?? '');
   }
 
   /** The names of its requests that came before this one, and still have no response. */
