@@ -128,15 +128,13 @@ function standingOf(
     : told('did not recur', `Repeating the trial and watching it for ${horizon} did not confirm it.`);
 }
 
-/** A crowd is not always repeated, so only `confirmedBy` may say that the harm came again. */
+/** A crowd is not always repeated, so only `confirmedBy` may say that it was, and what came of that. */
 function standingUnderLoad(
   { isConfirmed, confirmedBy, kind }: Ending,
   horizon: string,
 ): [status: string, standing: string] {
-  if (isConfirmed !== true) {
-    const why = isConfirmed === false ? 'repeating the fault did not confirm it' : 'the fault was not repeated';
-    return ['unconfirmed', `Its cause is not proven: ${confirmedBy ?? why}.`];
-  }
+  if (isConfirmed !== true)
+    return ['unconfirmed', `Its cause is not proven: ${confirmedBy ?? 'no repetition has confirmed it'}.`];
   const sentences = [
     confirmedBy && `Confirmed: ${confirmedBy}.`,
     kind === 'lost' && `Still so after ${horizon} without work. If the system repairs it later, raise --horizon.`,

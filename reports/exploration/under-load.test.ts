@@ -64,6 +64,7 @@ test.each([terminal, annotations])(
 test('a finding says what has confirmed it, or that nothing has', () => {
   expect(terminal(loaded({ confirmedBy: 'it came again' }))).toContain('Confirmed: it came again.');
   expect(terminal(loaded({ isConfirmed: false }))).toContain('DOUBLED, UNCONFIRMED');
+  expect(findingsMarkdown(loaded({ isConfirmed: false }))).toContain('no repetition has confirmed it');
 });
 
 test('the last screen has the worst finding, each question in full, and what was not compared', () => {

@@ -247,5 +247,6 @@ describe('a harm that no trial has alone', () => {
     const run = await exploreSimulated(shop, { load: { ...load, plan }, system });
     expect(run).toMatchObject({ verdict: 'unknown', endings: [{ kind: 'lost', isConfirmed: false }] });
     expect(run.endings[0]?.besides).toContain('seen once');
+    expect(run.endings[0]?.confirmedBy).toBe('repeating the fault did not confirm it');
   });
 });

@@ -54,11 +54,12 @@ export async function* repeatCrowd(lane: Lane, number: number): Task {
 
   const where = lane.instances.options.canReset ? 'on a fresh copy' : 'on the same system';
   const proof = { isConfirmed: true, confirmedBy: `it came again ${where}, and not in a twin without faults` };
+  const [inVain, unrepeated] = ['repeating the fault did not confirm it', 'the fault was not repeated'];
   const company = first.purpose === 'group' && { besides: 'it needs concurrent customers' };
   for (const harm of unknown.filter((one) => !isRepaired(one)))
     if (withoutFaults.includes(harm)) await recordWithoutFaults(lane, harm, true);
     else if (confirmed.includes(harm)) record(lane, first, needed, harm, { ...proof, ...company });
-    else record(lane, first, first.faults, harm, seenOnce(first, harm));
+    else record(lane, first, first.faults, harm, seenOnce(first, harm, grave.includes(harm) ? inVain : unrepeated));
 }
 
 /**
@@ -71,7 +72,8 @@ function recordIfKnown(lane: Lane, first: Entry<'crowded'>, harm: Harm): boolean
   const { trial } = alone;
   if (first.purpose !== 'storm' || isKnownAt === undefined || !isKnown?.(harm.ending, trial)) return false;
   const isConfirmed = wouldBeInvalid(alone) && isKnownAt(trial) && isKnown({ ...alone, isConfirmed: true }, trial);
-  const unrepeated = { ...seenOnce(first, harm), confirmedBy: 'the storm was not repeated, since this harm is known' };
+  const why = 'the storm was not repeated, since this harm is known';
+  const unrepeated = { ...seenOnce(first, harm, why), confirmedBy: why };
   record(lane, first, first.faults, harm, isConfirmed ? confirmedByKnownFile : unrepeated);
   return true;
 }
@@ -82,13 +84,15 @@ export function recordUnrepeated(lane: Lane): void {
   for (const number of unrepeatedIn(log)) {
     const first = entriesOf(log, 'crowded')[number] as Entry<'crowded'>;
     if (first.purpose === 'group') continue;
-    for (const harm of unexplainedIn(log, number)) record(lane, first, first.faults, harm, seenOnce(first, harm));
+    for (const harm of unexplainedIn(log, number))
+      record(lane, first, first.faults, harm, seenOnce(first, harm, 'the run ended before a repetition was over'));
   }
 }
 
-function seenOnce({ purpose }: Entry<'crowded'>, { ending }: Harm): Partial<Ending> {
+/** `confirmedBy`: why it is not confirmed. */
+function seenOnce({ purpose }: Entry<'crowded'>, { ending }: Harm, confirmedBy: string): Partial<Ending> {
   const besides = 'it was seen once, among many customers';
-  return wouldBeInvalid(ending) ? { isConfirmed: false, besides } : purpose === 'group' ? { besides } : {};
+  return wouldBeInvalid(ending) ? { isConfirmed: false, confirmedBy, besides } : purpose === 'group' ? { besides } : {};
 }
 
 function record(lane: Lane, first: Entry<'crowded'>, faults: Faults, harm: Harm, result: Partial<Ending>): void {
@@ -125,7 +129,7 @@ async function* recurringWith(
   // Nothing else would tell of a node that has died only here.
   for (const harm of crowded.harms.filter((one) => isNewDeath(one, first)))
     if (purpose === 'twin') await recordWithoutFaults(lane, harm);
-    else record(lane, first, faults, harm, seenOnce(first, harm));
+    else record(lane, first, faults, harm, seenOnce(first, harm, 'it came only while another harm was repeated'));
   if (!crowded.isWell) yield 'reset';
   const repeats = (again: Ending, before: Ending): boolean =>
     sortOf(again) === sortOf(before) && (purpose === 'twin' || wouldBeInvalid(again) || !wouldBeInvalid(before));
