@@ -44,7 +44,11 @@ export function allPassed(shown: CheckResult, all: readonly CheckResult[]): Chec
     // Their times are those of other clocks.
     evidence: [
       ...shown.evidence,
-      ...others.map(({ kind, summary }) => ({ kind, summary: `Elsewhere, ${summary.replace(/^\S+: /, '')}` })),
+      ...others.map(({ kind, summary, data: { customers } = {} }) => ({
+        kind,
+        summary: `Elsewhere, ${summary.replace(/^\S+: /, '')}`,
+        ...(customers !== undefined && { data: { customers } }),
+      })),
     ],
   };
 }

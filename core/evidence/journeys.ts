@@ -20,6 +20,8 @@ export interface Subject {
   readonly arrivals?: readonly number[];
   /** Of one customer among many: the id of the fault that has touched it, and the table that is harmed. */
   readonly underLoad?: { readonly fault?: string; readonly table?: string };
+  /** Of a customer who came alone: the table that is harmed. */
+  readonly harmed?: string;
   /** Nothing else ran in this time, so all work in it belongs to the subject. Nanoseconds since the run began. */
   readonly alone?: { readonly from: number; readonly to: number };
 }

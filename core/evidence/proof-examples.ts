@@ -1,5 +1,7 @@
 /** Real requests of a run that show two of its proofs. They illustrate a verdict, and never decide one. */
 
+import type { StaleFate } from './takeover.ts';
+
 /** By name. Secrets are masked by those names. */
 export type Values = Readonly<Record<string, string>>;
 
@@ -18,9 +20,13 @@ export interface StaleWriteExample {
   readonly stale: ShownRequest & { readonly differing: Values };
   readonly successor: ShownRequest & { readonly differing: Values };
   readonly pausedMs: number;
+  /** It had no effect. Without a `fate`, no more is known. */
   readonly isRefused: boolean;
-  /** What the receiver has logged of the stale request. */
+  /** If it was never sent, `stale` is the read after which its sender gave it up. */
+  readonly fate?: StaleFate;
+  /** What was logged of the stale request, and by which node. Absent: by its receiver. */
   readonly logLine?: string;
+  readonly loggedBy?: string;
 }
 
 export interface RepeatedCallExample {
@@ -38,7 +44,15 @@ export type ProofExample = StaleWriteExample | RepeatedCallExample;
 
 /** Lower ones show more. */
 function rankOf(example: ProofExample): number {
-  if (example.is === 'stale write') return 2 * Number(!example.isRefused) + Number(example.logLine === undefined);
+  if (example.is === 'stale write') {
+    const { isRefused, logLine, fate } = example;
+    // A connection may be gone for any reason, and a check by the receiver is the textbook's fence.
+    return isRefused
+      ? fate === 'shut out'
+        ? 4
+        : 2 * Number(logLine === undefined) + Number(fate === 'never sent')
+      : 5;
+  }
   const hasKey = example.calls.some(({ idempotencyKey }) => idempotencyKey !== undefined);
   return 2 * ['compensation', 'money', 'record'].indexOf(example.of) + Number(!hasKey);
 }

@@ -23,6 +23,22 @@ const lease = z.object({
 });
 export type LeaseFacts = z.infer<typeof lease>;
 
+/**
+ * `refused`: the receiver has answered with an error. `shut out`: the connection was gone before the write came.
+ * `rolled back`: by its own sender. `unknown`: no response told.
+ */
+const fate = z.enum([
+  'refused',
+  'shut out',
+  'matched no row',
+  'changed nothing',
+  'rolled back',
+  'never sent',
+  'applied',
+  'unknown',
+]);
+export type StaleFate = z.infer<typeof fate>;
+
 /** A fault that caught no node at work has no facts. */
 export const takeover = faultKind(
   'pause-leader',
@@ -54,10 +70,13 @@ export const takeover = faultKind(
     /** The successor was held at the same write, until the stale one had ended. */
     isStaleFirst: z.literal(true).exactOptional(),
     resumedAt: z.number(),
-    /** `refused` includes a rollback. `unknown`: no response told. */
     staleWrite: z.object({
-      fate: z.enum(['refused', 'matched no row', 'changed nothing', 'never sent', 'applied', 'unknown']),
+      fate,
       request: request.exactOptional(),
+      /** Of one that was never sent: the last read of its transaction, such as that of the lease. */
+      check: request.exactOptional(),
+      /** The later writes of its job that were applied, one for each transaction. */
+      later: z.array(request).exactOptional(),
       /** As `table.column`: the masked values of the successor that it, or the rest of its job, has replaced. */
       overwritten: z.array(z.string()).exactOptional(),
     }),
@@ -71,14 +90,24 @@ export type TakeoverFacts = FactsOf<typeof takeover>;
 /** Ends the name of a trial in which the stale write comes before that of the successor. */
 export const staleFirstSuffix = ' (stale write first)';
 
-export const fates: Readonly<Record<TakeoverFacts['staleWrite']['fate'], string>> = {
+const fates: Readonly<Record<StaleFate, string>> = {
   refused: 'was refused',
+  'shut out': 'found its connection closed',
+  'rolled back': 'was rolled back by its sender',
   'matched no row': 'matched no row',
   'changed nothing': 'changed nothing',
   'never sent': 'was never sent',
   applied: 'was applied',
   unknown: 'has an unknown outcome',
 };
+
+/** It has left its node, and the traffic alone shows that nothing came of it. */
+export const wasStopped = (of: StaleFate | undefined): boolean =>
+  of === 'refused' || of === 'shut out' || of === 'matched no row' || of === 'rolled back';
+
+/** Completes "the write …". */
+export const fateInWords = (write: { readonly fate: StaleFate; readonly check?: { readonly name: string } }): string =>
+  write.check === undefined ? fates[write.fate] : `was withheld by its sender after ${write.check.name}`;
 
 /** One sentence, without its full stop. */
 export function takeoverInWords(facts: TakeoverFacts): string {
@@ -87,7 +116,7 @@ export function takeoverInWords(facts: TakeoverFacts): string {
   const seconds = (((successor?.at ?? resumedAt) - pausedAt) / 1e9).toFixed(1);
   if (successor === undefined) return `${paused}, and no node took over within ${seconds} s`;
   const order = facts.isStaleFirst ? ", which came just before its successor's," : '';
-  const write = `${staleWrite.request?.name ?? 'write'}${order} ${fates[staleWrite.fate]}`;
+  const write = `${staleWrite.request?.name ?? 'write'}${order} ${fateInWords(staleWrite)}`;
   if (successor.how === 'blocked')
     return `${paused}, ${successor.node} came after ${seconds} s and waited for its lock, and the delayed ${write}`;
   const replaced = staleWrite.overwritten ? `, and its job replaced ${staleWrite.overwritten.join(', ')}` : '';

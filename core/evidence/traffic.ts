@@ -214,5 +214,12 @@ export function saysDone(status: number | undefined): boolean {
   return status === 200 || status === 201 || status === 204;
 }
 
+/** The status of a request whose own sender has cancelled it, as by closing its channel. It may have taken effect. */
+export const cancelledStatus = 499;
+
+/** Only the receiver can refuse a request: not its sender, and not a fault that answers in its place. */
+export const isRefusal = ({ status = 0, faults }: Pick<TrafficRecord, 'status' | 'faults'>): boolean =>
+  status >= 400 && status !== cancelledStatus && !faults.includes('error-injected');
+
 /** The `path` of an SQL statement has at most so many of its characters. */
 export const recordedSqlLength = 200;

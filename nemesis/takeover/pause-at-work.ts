@@ -19,7 +19,7 @@ import { waitFor } from '../wait.ts';
 import type { BackgroundWork } from './background-work.ts';
 import { claimOf, electionIn, holdingIn } from './claim.ts';
 import type { Aftermath, EndedLease, LeaseWatch } from './lease.ts';
-import { fateOf, lastWorkOf } from './stale-write.ts';
+import { fateOf, lastWorkOf, laterWritesOf } from './stale-write.ts';
 import { customersInHand, type Scene } from './successor.ts';
 import { awaitTakeover, type Patience, rowLock, takeoverIn, timeOf } from './wait.ts';
 import { bringsWork, does, hasEffect, isBegin, type Sent, watchWork } from './watch.ts';
@@ -64,6 +64,8 @@ const staleWriteMs = 3000;
 const silenceMs = 300;
 /** Requests of one node that are closer than this are one stretch of work. */
 const stretchNs = 500e6;
+/** A job may write in a loop. */
+const laterMax = 8;
 
 /** Its rule is in place before this returns its promise. */
 export async function pauseAtWork(
@@ -212,7 +214,8 @@ function factsIn(
 ): TakeoverFacts {
   const { sent, held, point, until } = scene;
   const found = takeoverIn(scene, lease);
-  const { fate, by } = fateOf(held, sent, aftermath.hasChanged) ?? { fate: 'unknown' };
+  const { fate, by, check } = fateOf(held, sent, aftermath.hasChanged) ?? { fate: 'unknown' };
+  const later = laterWritesOf(scene).slice(0, laterMax).map(requestOf);
   // A successor that is held has written no result yet.
   const overwritten = found?.how === 'took over' && !scene.rival ? [...aftermath.overwritten] : [];
   const hadLed = electionIn(scene) !== undefined;
@@ -243,7 +246,13 @@ function factsIn(
     }),
     ...(scene.rival && { isStaleFirst: true }),
     resumedAt: until,
-    staleWrite: { fate, ...(by && { request: requestOf(by) }), ...(overwritten.length > 0 && { overwritten }) },
+    staleWrite: {
+      fate,
+      ...(by && { request: requestOf(by) }),
+      ...(check && { check: requestOf(check) }),
+      ...(later.length > 0 && { later }),
+      ...(overwritten.length > 0 && { overwritten }),
+    },
     work: stretchesIn(sent),
   };
 }

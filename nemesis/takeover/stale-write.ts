@@ -1,14 +1,16 @@
 /** What has become of the write that a node was about to make when it was paused, and of the rest of its job. */
 
-import type { TakeoverFacts } from '../../core/evidence/takeover.ts';
-import { isStatement } from '../../core/evidence/traffic.ts';
+import type { StaleFate } from '../../core/evidence/takeover.ts';
+import { isRefusal, isStatement } from '../../core/evidence/traffic.ts';
 import { customersInHand, type Scene } from './successor.ts';
-import { does, endsTransaction, hasEffect, hasFailed, type Sent, transactionOf, withItsTransaction } from './watch.ts';
+import { bringsWork, does, endsTransaction, hasEffect, type Sent, transactionOf, withItsTransaction } from './watch.ts';
 
 export interface Fate {
-  readonly fate: TakeoverFacts['staleWrite']['fate'];
+  readonly fate: StaleFate;
   /** The request that shows it. */
   readonly by?: Sent;
+  /** The read after which its sender gave it up. */
+  readonly check?: Sent;
 }
 
 /** When the woken node last worked on its job. It may also work for others meanwhile, and poll. */
@@ -23,26 +25,50 @@ export function lastWorkOf(scene: Scene, now: number): number {
   return Math.max(resumedAt, ...own.map(({ record }) => record?.endedAt ?? now));
 }
 
+/** The writes with which the woken node has finished its job, if they were applied: the first of each transaction. */
+export function laterWritesOf(scene: Scene): readonly Sent[] {
+  const { sent, held, until: resumedAt } = scene;
+  const inHand = customersInHand(scene);
+  const own = sent.slice(sent.indexOf(held) + 1).filter(({ from }) => from === held.from);
+  const nextJob = own.findIndex((one) => bringsWork(one) && one.head.receivedAt > resumedAt);
+  const writes = own
+    .slice(0, nextJob === -1 ? undefined : nextJob)
+    .filter((one) => does(one, 'write') && one.head.purpose !== 'ack' && one.head.receivedAt > resumedAt)
+    .filter(({ customers }) => customers.length === 0 || customers.some((one) => inHand.includes(one)));
+  const unitOf = (one: Sent): string | Sent => transactionOf(one) ?? one;
+  return [...Map.groupBy(writes, unitOf)].flatMap(([unit, [first]]) =>
+    first !== undefined && unit !== unitOf(held) && fateOf(first, sent)?.fate === 'applied' ? first : [],
+  );
+}
+
 /** `hasChanged`: see `Aftermath`. `undefined`: the held request, or its transaction, has not ended yet. */
 export function fateOf(held: Sent, sent: readonly Sent[], hasChanged?: boolean): Fate | undefined {
   const all = withItsTransaction(held, sent);
   const rest = all.slice(all.indexOf(held));
   const end = transactionOf(held) === undefined ? held : rest.find(endsTransaction);
   // The server has ended the session meanwhile, as for an idle transaction.
-  const isShutOut = held.record?.outcome === 'callee-closed' && held.record.forwardedAt === undefined;
-  const failed = isShutOut ? held : rest.find(hasFailed);
-  if (failed !== undefined) return { fate: 'refused', by: failed };
+  if (held.record?.outcome === 'callee-closed' && held.record.forwardedAt === undefined)
+    return { fate: 'shut out', by: held };
+  const refused = rest.find(({ record }) => record !== undefined && isRefusal(record));
+  if (refused !== undefined) return { fate: 'refused', by: refused };
   if (end?.record === undefined) return undefined;
   const writes = rest.filter((one) => does(one, 'write'));
   const [first = does(held, 'commit') ? held : undefined] = writes;
+  const check = rest.findLast((one) => does(one, 'read'));
   // A bare BEGIN may turn out to be that of a poll.
-  if (first === undefined) return { fate: rest.some((one) => does(one, 'read')) ? 'never sent' : 'unknown' };
-  const empty = writes.find(({ record }) => record?.effect === 'none' && record.purpose !== 'ack');
+  if (first === undefined) return check === undefined ? { fate: 'unknown' } : { fate: 'never sent', check };
+  const empty = writes.find((one) => wasAnswered(one) && one.record?.effect === 'none' && one.record.purpose !== 'ack');
   if (empty !== undefined && (empty === first || !hasEffect(end))) return { fate: 'matched no row', by: empty };
+  if (!wasAnswered(end) && end.record.effect !== 'applied') return { fate: 'unknown', by: first };
   // A function, a script or a `WITH … UPDATE` doesn't tell whether it has matched a row.
   const isScript = end.record.protocol === 'redis' && /^(?:EVAL|FCALL)/.test(end.record.method);
   if (isScript || (isStatement(end.record) && end.record.effect === 'unknown'))
     return { fate: hasChanged === undefined ? 'unknown' : hasChanged ? 'applied' : 'changed nothing', by: first };
   if (hasEffect(end) || end.record.effect === 'applied') return { fate: 'applied', by: first };
-  return { fate: end.record.effect === 'none' ? 'refused' : 'unknown', by: first };
+  if (end.record.effect !== 'none') return { fate: 'unknown', by: first };
+  // Otherwise the store has declined to commit, as Redis does after WATCH.
+  return { fate: /^(?:ROLLBACK|DISCARD|abort)/i.test(end.record.name ?? '') ? 'rolled back' : 'refused', by: first };
 }
+
+/** A sender that has timed out, or closed its channel, never hears what became of its request. */
+const wasAnswered = ({ record }: Sent): boolean => record?.outcome === 'completed' && (record.status ?? 0) < 400;

@@ -158,6 +158,8 @@ describe('a pause at background work', () => {
   it.each<[TakeoverFacts['staleWrite']['fate'], Partial<FakeCall>]>([
     ['applied', {}],
     ['refused', { status: 409 }],
+    ['unknown', { status: 499, effect: 'unknown' }],
+    ['unknown', { status: 499, effect: 'none' }],
     ['matched no row', { effect: 'none' }],
     ['unknown', { effect: 'pending', transaction: 'never ends' }],
   ])('tells the fate of the stale write: %s', async (fate, response) => {
@@ -166,6 +168,44 @@ describe('a pause at background work', () => {
       [2000, 2, pay(1)],
     ]);
     expect(facts?.staleWrite.fate).toBe(fate);
+  });
+
+  const inTransaction = (name: string, effect: 'none' | 'pending' = 'none') => ({ name, effect, transaction: 't' });
+
+  it('tells a rollback by the sender from a refusal', async () => {
+    const { facts } = await play([
+      [20, 1, { ...pay(1), ...inTransaction('INSERT payouts', 'pending') }],
+      [2000, 2, pay(1)],
+      [2600, 1, inTransaction('ROLLBACK')],
+    ]);
+    expect(facts?.staleWrite.fate).toBe('rolled back');
+  });
+
+  it('names the read after which a sender has fenced itself', async () => {
+    const { record, facts } = await play(
+      [
+        [10, 1, claim(1)],
+        [90, 1, { ...inTransaction('BEGIN'), purpose: 'setup' }],
+        [2000, 2, pay(1)],
+        [2600, 1, inTransaction('SELECT payouts')],
+        [2610, 1, inTransaction('ROLLBACK')],
+      ],
+      { kind: 'begin' },
+    );
+    expect(facts?.staleWrite).toMatchObject({ fate: 'never sent', check: { name: 'SELECT payouts' } });
+    expect(record.proofs.at(-1)?.detail).toContain('write was withheld by its sender after SELECT payouts');
+  });
+
+  it('lists the later writes of the woken job that were applied, and none of its next job', async () => {
+    const { facts } = await play([
+      ...caught,
+      [2000, 2, pay(1)],
+      [2500, 1, { ...pay(1), status: 409 }],
+      [2550, 1, pay(1)],
+      [2600, 1, claim(1)],
+      [2650, 1, pay(1)],
+    ]);
+    expect(facts?.staleWrite.later?.map(({ at }) => at / 1e6)).toEqual([2550]);
   });
 
   it('proves nothing if no node works', async () => {

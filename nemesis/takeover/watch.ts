@@ -123,7 +123,7 @@ export const endsTransaction = ({ record }: Sent): boolean =>
   (record.effect === 'applied' ||
     /^(?:COMMIT|ROLLBACK(?! TO)|EXEC\b|DISCARD|abortTransaction)/i.test(record.name ?? ''));
 
-export const hasFailed = ({ record }: Sent): boolean => (record?.status ?? 0) >= 400;
+const hasFailed = ({ record }: Sent): boolean => (record?.status ?? 0) >= 400;
 
 /** It has changed something, or has got a message. */
 export function hasEffect(one: Sent): boolean {

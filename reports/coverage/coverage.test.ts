@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { allPassed } from '../../checkers/storms/index.ts';
 import type { CoverageEntry } from '../../core/evidence/coverage.ts';
 import type { CheckResult } from '../../core/history/index.ts';
 import { reportPage } from '../html/page.ts';
@@ -168,4 +169,14 @@ it('the proof of bounded retries is violated if a storm has only repeated the ou
   const input = runOf(plan, { recovery: brokenBy(['lost-response']) });
   const effects = { findings: [{ kind: 'stuck', isOutage: true, fault: 'retry-storm' }] } as never;
   expect(proofsIn({ ...input, evidence: { ...input.evidence, effects } })?.[2]?.state).toBe('violated');
+});
+
+it.each([
+  [[31, 30], 'held'],
+  [[31, 7], 'in part'],
+])('gives bounded retries, after storms of %j customers, the state "%s"', (sizes, state) => {
+  const [first, other] = sizes.map((customers) =>
+    smallResult({ evidence: [{ kind: 'context', summary: `${customers}`, data: { customers } }] }),
+  ) as [CheckResult, CheckResult];
+  expect(proofsIn(runOf(plan, { storms: allPassed(first, [first, other]) }))?.[2]?.state).toBe(state);
 });

@@ -1,8 +1,8 @@
 /** The four proofs of `--nemesis all`. One has held only if its faults have hit, and its checkers support it. */
 import { type CoverageEntry, faultsOfWhole } from '../../core/evidence/coverage.ts';
 import { exceptAccepted, isViolation } from '../../core/evidence/effects.ts';
-import type { FaultRecord } from '../../core/evidence/index.ts';
-import { fates, hasNoLease, pausesIn, type TakeoverFacts } from '../../core/evidence/takeover.ts';
+import { stormCustomers } from '../../core/evidence/storm.ts';
+import { fateInWords, hasNoLease, pausesIn, type TakeoverFacts } from '../../core/evidence/takeover.ts';
 import type { CheckResult, Evidence, Verdict } from '../../core/history/index.ts';
 import { firstSentence, listOf, plural, shortenIds } from '../text/format.ts';
 import type { ReportInput } from '../types.ts';
@@ -45,7 +45,7 @@ const claims: readonly Claim[] = [
     title: 'Fencing',
     nemeses: ['pause-leader'],
     checkers: ['fencing', ...sharedCheckers],
-    shown: ({ verdict, evidence }) => quote(verdict.checkers['fencing']) ?? staleWrites(faultsOfWhole(evidence)),
+    shown: ({ verdict, evidence }) => quote(verdict.checkers['fencing']) ?? staleWrites(evidence),
   },
   {
     id: 'exactly-once',
@@ -66,8 +66,7 @@ const claims: readonly Claim[] = [
     title: 'Bounded retries',
     nemeses: ['retry-storm'],
     checkers: ['bounded-retries', 'storms', 'recovery'],
-    shown: ({ verdict: { checkers } }) =>
-      quote(checkers['bounded-retries'] ?? checkers['storms']) ?? unknown('No storm was judged.'),
+    shown: ({ verdict: { checkers } }) => quote(checkers['bounded-retries']) ?? passedStorms(checkers['storms']),
   },
   { id: 'signals', title: 'First signal', checkers: ['signals'], shown: firstSignal },
 ];
@@ -143,7 +142,8 @@ function objectionOf(name: string, result: CheckResult, claim: Claim, { evidence
   return isAllElsewhere ? undefined : unknown(`Not all that the ${name} checker found is traced to other faults.`);
 }
 
-function staleWrites(faults: readonly FaultRecord[]): Outcome {
+function staleWrites(evidence: ReportInput['evidence']): Outcome {
+  const faults = faultsOfWhole(evidence);
   const [any] = pausesIn(faults);
   if (any !== undefined && pausesIn(faults).every(hasNoLease))
     return { state: 'does not apply', summary: `Doesn't apply: no lease hands the work of ${any.role} over.` };
@@ -154,11 +154,28 @@ function staleWrites(faults: readonly FaultRecord[]): Outcome {
   );
   if (pauses.length === 0) return unknown('No node took over work that a paused one had claimed.');
   const isBlocked = ({ successor }: TakeoverFacts): boolean => successor?.how === 'blocked';
-  const kinds = Map.groupBy(pauses, (one) => (isBlocked(one) ? 'was guarded by a lock' : fates[one.staleWrite.fate]));
+  const kinds = Map.groupBy(pauses, (one) => (isBlocked(one) ? 'was guarded by a lock' : fateInWords(one.staleWrite)));
   const seen = `paused node's write ${listOf([...kinds].map(([fate, own]) => `${fate} (${own.length} ×)`))}`;
+  const example = evidence.effects?.examples?.find((one) => one.is === 'stale write');
+  const logged =
+    example?.logLine === undefined ? '' : ` ${example.loggedBy ?? example.stale.to} logged "${example.logLine}".`;
   return pauses.some((one) => isBlocked(one) || !['applied', 'unknown'].includes(one.staleWrite.fate))
-    ? { state: 'held', summary: `No pause harmed a customer: the ${seen}.` }
+    ? { state: 'held', summary: `No pause harmed a customer: the ${seen}.${logged}` }
     : unknown(`No pause harmed a customer, but no rejection was seen: the ${seen}.`);
+}
+
+/** A few customers of a storm may come a moment too early or too late to count. */
+const stormCustomersLeast = 0.8 * stormCustomers;
+
+function passedStorms(result: CheckResult | undefined): Outcome {
+  const outcome = quote(result) ?? unknown('No storm was judged.');
+  const sizes = result?.evidence.flatMap(({ data }) =>
+    typeof data?.['customers'] === 'number' ? data['customers'] : [],
+  );
+  const small = sizes?.filter((customers) => customers < stormCustomersLeast) ?? [];
+  if (small.length === 0) return outcome;
+  const lack = `But ${small.length} of ${plural(sizes?.length ?? 0, 'storm')} had too few customers to fill a pool or use up a retry budget; that takes about ${stormCustomers}.`;
+  return { state: 'in part', summary: `${outcome.summary} ${lack}` };
 }
 
 function firstSignal(input: ReportInput): Outcome {

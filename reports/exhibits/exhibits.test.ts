@@ -41,6 +41,12 @@ it('shows both requests of each example, and keeps their text as text', async ()
   expect(text).toMatch(/key refund:7 .*500 ms later, again .*key refund:7 .*The one row in refunds cents 1250/);
 });
 
+it('says that a sender has fenced itself, and not that its write was refused', async () => {
+  const text = await textOf([{ ...examples[0], fate: 'never sent', loggedBy: 'worker-1' } as ProofExample]);
+  expect(text).toMatch(/ended its transaction without a write.*The log of worker-1/);
+  expect(text).not.toContain('refused');
+});
+
 it('shows nothing of a run without examples', async () => expect(await textOf([])).toBeUndefined());
 
 it('shows the storm that the checker has named, and a tile for each queue', async () => {

@@ -5,6 +5,7 @@ import type {
   StaleWriteExample,
   Values,
 } from '../../core/evidence/proof-examples.ts';
+import { fateInWords } from '../../core/evidence/takeover.ts';
 import { html, type Markup } from '../html/markup.ts';
 import { formatDuration } from '../text/format.ts';
 import { exhibit } from './exhibit.ts';
@@ -15,14 +16,19 @@ const fields = (values: readonly (readonly [name: string, value: string])[]): Ma
 const card = (title: string, { name, to, response }: ShownRequest, values: Values, isOdd: boolean): Markup =>
   html`<div class="card${isOdd ? ' odd' : ''}"><b>${title}</b>${fields([[`to ${to}`, name], ...Object.entries(values), ['response', response]])}</div>`;
 
-export function staleWrite({ stale, successor, pausedMs, isRefused, logLine }: StaleWriteExample): Markup {
-  const fate = isRefused ? 'was refused' : 'did no harm';
+function outcomeOf({ fate, isRefused, stale }: StaleWriteExample): string {
+  if (fate === 'never sent') return `it sent this read to ${stale.to}, and then ended its transaction without a write`;
+  return `its write ${isRefused ? fateInWords({ fate: fate ?? 'refused' }) : 'did no harm'}`;
+}
+
+export function staleWrite(example: StaleWriteExample): Markup {
+  const { stale, successor, pausedMs, logLine, loggedBy = stale.to } = example;
   return exhibit(
     'stale-write',
     'A stale write',
-    `${stale.from} was paused for ${formatDuration(pausedMs)}, and ${successor.from} took over. When it woke, its write ${fate}.`,
+    `${stale.from} was paused for ${formatDuration(pausedMs)}, and ${successor.from} took over. When it woke, ${outcomeOf(example)}.`,
     html`<div class="cards">${card(`${successor.from}, the successor`, successor, successor.differing, false)}${card(`${stale.from}, after its pause`, stale, stale.differing, true)}</div>
-${logLine === undefined ? undefined : html`<div class="card"><b>The log of ${stale.to}</b><code>${logLine}</code></div>`}`,
+${logLine === undefined ? undefined : html`<div class="card"><b>The log of ${loggedBy}</b><code>${logLine}</code></div>`}`,
   );
 }
 

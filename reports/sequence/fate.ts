@@ -1,5 +1,6 @@
 /** What became of a request, in words. */
 import { copyLabel, type TrafficRecord } from '../../core/evidence/index.ts';
+import { cancelledStatus } from '../../core/evidence/traffic.ts';
 import { formatLatency } from '../text/format.ts';
 
 export const nameOf = ({ name, method, path }: TrafficRecord): string => name ?? `${method} ${path}`;
@@ -40,6 +41,7 @@ const withoutResponse: Readonly<Record<TrafficRecord['outcome'], string | undefi
 export function outcomeOf({ protocol = 'http1', status, problem, outcome }: TrafficRecord): string | undefined {
   if (status === undefined) return withoutResponse[outcome];
   if (protocol.startsWith('http')) return `${status} ${problem ?? ''}`.trimEnd();
+  if (status === cancelledStatus) return 'the caller hung up';
   return status < 400 ? undefined : `error ${problem ?? ''}`.trimEnd();
 }
 

@@ -8,8 +8,8 @@ import type { Subject } from '../../core/evidence/journeys.ts';
 import { type Handling, handlingsIn } from './by-time.ts';
 import { hasFailed, nameOf } from './fate.ts';
 
-export function writesHarmed(record: TrafficRecord, { underLoad }: Subject): boolean {
-  const { table } = underLoad ?? {};
+export function writesHarmed(record: TrafficRecord, { underLoad, harmed }: Subject): boolean {
+  const table = underLoad?.table ?? harmed;
   const { effect, protocol, to, from } = record;
   if (table === undefined || effect === 'none' || from === 'client') return false;
   if (protocol !== 'postgres' && protocol !== 'mysql') return table.startsWith(`${to}/`);

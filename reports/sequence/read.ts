@@ -6,13 +6,15 @@ import type { StandInCall } from '../../core/evidence/stand-ins.ts';
 import { pausesIn, takeoverInWords } from '../../core/evidence/takeover.ts';
 import { defined } from '../../core/util/defined.ts';
 import { shortenIds } from '../text/format.ts';
-import { hasFailed, isHit } from './fate.ts';
+import { haveStableKeys, staleWritesIn } from './blame.ts';
+import { hasFailed, isHit, nameOf } from './fate.ts';
 import { fold } from './fold.ts';
 import { writesHarmed } from './jobs.ts';
 import { findLogLines, withoutTimestamp } from './logs.ts';
-import { findRepeats, gistOf, haveStableKeys, isToReplica, type RoleOf } from './repeats.ts';
+import { findRepeats, gistOf, isToReplica, type RoleOf } from './repeats.ts';
 import { findRequests, isRecordOf } from './requests.ts';
 import { callRow, faultRows, requestRows, stepRows } from './rows.ts';
+import { isAloneAt } from './search.ts';
 import { type LogLine, type StoryRow, type StorySources, type SubjectStory, weights } from './story.ts';
 
 /** A crash just after the last request is often why there is no next one. */
@@ -40,12 +42,23 @@ export async function readStory(sources: StorySources, subject: Subject): Promis
     callOf.get(record)?.isEffect === true;
   const repeated = findRepeats(records, roleOf);
   const crucial = subject.alone === undefined ? new Set() : crucialAmong(records);
+  const blamed = faults.filter(({ id }) => id === subject.underLoad?.fault);
+  const pause = pausesIn(subject.alone ? faults : blamed).find(
+    ({ held, successor }) =>
+      successor !== undefined && (subject.alone ? isAloneAt(subject, held.at) : subject.arrivals?.includes(held.at)),
+  );
+  const stale =
+    pause?.successor?.how === 'took over'
+      ? staleWritesIn(records, pause, (call) => callOf.get(call)?.isEffect)
+      : undefined;
+  const shownRepeats = repeated.filter((attempts) => !attempts.some((one) => stale?.harmless.includes(one)));
   for (const record of records) {
-    const attempts = repeated.find((one) => one.includes(record));
+    const attempts = shownRepeats.find((one) => one.includes(record));
     const context = {
       attempts,
       call: callOf.get(record),
       matters: matters(record) || crucial.has(record),
+      isStale: record === stale?.first,
       isByTime: byTime.has(record),
       isByResponse: subject.underLoad !== undefined && record.returned !== undefined,
     };
@@ -69,14 +82,15 @@ export async function readStory(sources: StorySources, subject: Subject): Promis
         weight: weights.write,
       });
   }
-  const blamed = faults.filter(({ id }) => id === subject.underLoad?.fault);
-  const pause = pausesIn(blamed).find(
-    ({ held, successor }) => successor !== undefined && subject.arrivals?.includes(held.at),
-  );
+  const isSequel = stale?.first !== undefined && stale.first.receivedAt !== pause?.staleWrite.request?.at;
+  const sequel = stale?.first && isSequel ? ` Then its ${nameOf(stale.first)} was applied.` : '';
+  const ofHarm = records.filter((record) => writesHarmed(record, subject) && callOf.get(record)?.isEffect !== false);
   const story = {
     title: subject.title,
-    ...defined({ gist: pause ? `${takeoverInWords(pause)}.` : gistOf(records, repeated, matters, roleOf, blamed[0]) }),
-    ...(haveStableKeys(repeated) && { hasStableKeys: true as const }),
+    ...defined({
+      gist: pause ? `${takeoverInWords(pause)}.${sequel}` : gistOf(records, repeated, matters, roleOf, blamed[0]),
+    }),
+    ...(haveStableKeys(records, ofHarm, repeated) && { hasStableKeys: true as const }),
     rows: fold(rows.sort((a, b) => a.at - b.at)),
     logLines,
     omitted: omitted + logs.omitted,

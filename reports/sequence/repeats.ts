@@ -16,7 +16,7 @@ export type Attempts = readonly [TrafficRecord, ...TrafficRecord[]];
 
 export const isToReplica = ({ kind }: TrafficRecord): boolean => kind?.startsWith('replica-') === true;
 const isCopy = ({ faults }: TrafficRecord): boolean => faults.includes(copyLabel);
-const isHttp = ({ protocol = 'http1' }: TrafficRecord): boolean => protocol.startsWith('http');
+export const isHttp = ({ protocol = 'http1' }: TrafficRecord): boolean => protocol.startsWith('http');
 const writes = ({ effect }: TrafficRecord): boolean => effect === 'applied' || effect === 'unknown';
 
 /** A saga stores each step with the same statement, and a failure between two doesn't make the second a repeat. */
@@ -100,14 +100,6 @@ function repeats(
   if (!writes(earlier) || !writes(record) || (isHttp(record) && record.requestDigest !== earlier.requestDigest))
     return false;
   return (same('requestDigest') && same('to')) || isRedone(record, earlier);
-}
-
-/** Reads aside, were calls repeated, and each under the idempotency key of its first try? */
-export function haveStableKeys(repeated: readonly Attempts[]): boolean {
-  const calls = repeated.filter(([first]) => isHttp(first) && !/^(?:GET|HEAD)$/.test(first.method));
-  const keepsKey = ([{ idempotencyKey: key }, ...later]: Attempts): boolean =>
-    key !== undefined && later.every(({ idempotencyKey }) => idempotencyKey === key);
-  return calls.length > 0 && calls.every(keepsKey);
 }
 
 const times = (count: number): string => (count === 2 ? 'twice' : `${count} times`);

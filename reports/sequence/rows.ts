@@ -20,6 +20,8 @@ export interface RequestContext {
   readonly attempts: Attempts | undefined;
   readonly call: StandInCall | undefined;
   readonly matters: boolean;
+  /** It is the first write of a woken node that may have changed something. */
+  readonly isStale: boolean;
   readonly isByTime: boolean;
   /** Only its response names the customer, as with a worker's claim. */
   readonly isByResponse: boolean;
@@ -27,13 +29,14 @@ export interface RequestContext {
 
 export function requestRows(
   record: TrafficRecord,
-  { attempts, call, matters, isByTime, isByResponse }: RequestContext,
+  { attempts, call, matters, isStale, isByTime, isByResponse }: RequestContext,
   roleOf: RoleOf,
 ): readonly StoryRow[] {
   const [caller, callee] = [roleOf(record.from), roleOf(record.to)];
   const back = { from: callee, to: caller };
   const isDelivery = record.purpose === 'delivery';
   const count = (attempts?.indexOf(record) ?? 0) + 1;
+  const repeat = attempts === undefined || count === 1 ? undefined : repeatText(attempts[0], record, count);
   const request: StoryRow = {
     kind: 'request',
     // A long poll begins before the message that it fetches is published.
@@ -41,14 +44,15 @@ export function requestRows(
     ...(isDelivery ? back : { from: caller, to: callee }),
     text: `${nameOf(record)}${isByTime ? ' (matched by time)' : ''}`,
     isLost: neverArrived(record),
-    weight: isHit(record) || matters ? weights.pinned : attempts === undefined ? weightOf(record) : weights.step,
+    weight:
+      isHit(record) || matters || isStale ? weights.pinned : attempts === undefined ? weightOf(record) : weights.step,
     ...defined({
       outcome:
         call === undefined
           ? (outcomeOf(record) ?? (isByResponse ? "this customer's data" : undefined))
           : outcomeOfCall(call),
       fault: faultOf(record),
-      repeat: attempts === undefined || count === 1 ? undefined : repeatText(attempts[0], record, count),
+      repeat: isStale ? ['stale write', repeat ?? []].flat().join(', ') : repeat,
     }),
   };
   if (!lostResponse(record)) return [request];

@@ -23,7 +23,7 @@ export interface SubjectStory {
   readonly title: string;
   /** What a fault did and what followed, in a sentence or two. Absent if no request was hit or repeated. */
   readonly gist?: string;
-  /** Calls were repeated, and each kept its idempotency key. */
+  /** The calls that did the harm were tries under one idempotency key. */
   readonly hasStableKeys?: true;
   /** In the order of time. */
   readonly rows: readonly StoryRow[];
@@ -54,7 +54,7 @@ export interface StoryRow {
   readonly outcome?: string;
   /** What a fault did to it. */
   readonly fault?: string;
-  /** Such as `sent twice, with another idempotency key`. */
+  /** Such as `sent twice, with another idempotency key`, or `stale write`. */
   readonly repeat?: string;
   /** The arrow never arrived. */
   readonly isLost?: boolean;

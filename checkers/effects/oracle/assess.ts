@@ -5,9 +5,9 @@
 
 import assert from 'node:assert';
 import { breaksPromise, type ExploredJourney } from '../../../core/evidence/exploration.ts';
-import { type Effect, isNewRecord, leavingOut, tablesOf } from '../model/index.ts';
+import { type Effect, isNewRecord, leavingOut, type RowRole, tablesOf } from '../model/index.ts';
 import type { Rulings } from '../policy/index.ts';
-import { classify, suspectsIn, type WithRoles } from '../roles/index.ts';
+import { classify, roleOf, suspectsIn, type WithRoles } from '../roles/index.ts';
 import { withAbandonedSteps } from './abandoned.ts';
 import { assessRace, type RaceStandard } from './assess-race.ts';
 import { assessSecondTry } from './assess-second-try.ts';
@@ -50,6 +50,10 @@ export class Oracle {
   withTables(journey: ExploredJourney): ExploredJourney {
     const baseline = this.#baselines.get(journey.name);
     return baseline === undefined ? journey : { ...journey, tables: tablesIn(baseline) };
+  }
+
+  roleOf(journey: string, row: Effect): RowRole {
+    return roleOf(this.#rolesOf(journey)([row])[0] ?? row);
   }
 
   /** What an entry of the accept file names is compared, whatever its name suggests. */

@@ -1,5 +1,7 @@
 /** Follows one connection, and hands each command to its channel. */
+
 import type { Rewrite } from '../../../core/contracts/links.ts';
+import { cancelledStatus } from '../../../core/evidence/traffic.ts';
 import type { MessageReader, Part, ReaderContext, ResponseSummary, Rewriting } from '../../messages/index.ts';
 import { Channel, type Surroundings } from './channel.ts';
 import type { Fields } from './fields.ts';
@@ -15,7 +17,7 @@ export const protocolHeader = Buffer.from('AMQP\x00\x00\x09\x01', 'latin1');
 /** With more channels, consumers and unsettled messages than this, the connection is followed no further. */
 const rememberedMax = 200_000;
 const commandsBetweenCounts = 4096;
-const closedByClient: ResponseSummary = { status: 499, problem: 'closed' };
+const closedByClient: ResponseSummary = { status: cancelledStatus, problem: 'closed' };
 
 export class AmqpReader implements MessageReader {
   readonly publishes = ['publish'];

@@ -103,6 +103,7 @@ async function endingOf(lane: Lane, finding: JudgedEnding, attempt: TrialAttempt
   const same = standingIn(lane.recorder.log).filter((one) => one.ending.id === finding.id);
   const hasStory = same.some((one) => one.trial === trial.name && one.ending.story !== undefined);
   if (hasStory || (same[0]?.trial ?? trial.name) !== trial.name) return ending;
-  const story = await (await lane.instances.open()).instance.system.storyOf(outcome.subject);
+  const subject = { ...outcome.subject, ...defined({ harmed: finding.harmed?.table }) };
+  const story = await (await lane.instances.open()).instance.system.storyOf(subject);
   return { ...ending, story, ...(outcome.story && { schedule: outcome.story.schedule }) };
 }

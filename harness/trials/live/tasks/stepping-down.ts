@@ -5,7 +5,8 @@
  */
 import type { TrafficRecord } from '../../../../core/evidence/index.ts';
 import { hasFailed } from '../../../../core/evidence/storm.ts';
-import type { TakeoverFacts } from '../../../../core/evidence/takeover.ts';
+import { type TakeoverFacts, wasStopped } from '../../../../core/evidence/takeover.ts';
+import { isRefusal } from '../../../../core/evidence/traffic.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import { isClaimed, isLike, type Job } from '../../../../nemesis/takeover/index.ts';
 import type { Instance, Learned } from '../../../learn/index.ts';
@@ -28,7 +29,7 @@ export async function* watchFormerLeader(lane: Lane, attempt: Attempt, outcome: 
   const point = load?.pauseOf(attempt.trial?.name ?? '')?.point;
   if (!load || !rehearsed || !point || facts?.successor?.how !== 'took over' || !facts.hadClaim) return undefined;
   const { job } = point;
-  const isFencedOut = ['refused', 'matched no row'].includes(facts.staleWrite.fate);
+  const isFencedOut = wasStopped(facts.staleWrite.fate);
   const hasFixtures = rehearsed.obstacle?.hasFixtures === true;
   const mayShowRefusals =
     isFencedOut && job.requests.some(({ does, isShared, isClaim }) => does === 'write' && !isShared && !isClaim);
@@ -60,7 +61,7 @@ export async function* watchFormerLeader(lane: Lane, attempt: Attempt, outcome: 
   return { ...final, seen, finding: oracle.assess(seen).finding };
 }
 
-const isInVain = ({ status = 0, effect }: TrafficRecord): boolean => status >= 400 || effect === 'none';
+const isInVain = (record: TrafficRecord): boolean => isRefusal(record) || record.effect === 'none';
 
 class FormerLeader {
   readonly #instance: Instance;

@@ -1,5 +1,5 @@
 /** One pause as a figure: a lane for each node that did background work, and the numbered steps below it. */
-import { fates, type TakeoverFacts } from '../../../../core/evidence/takeover.ts';
+import { fateInWords, type TakeoverFacts } from '../../../../core/evidence/takeover.ts';
 import { second } from '../../../aggregate/axis.ts';
 import { formatDuration } from '../../../text/format.ts';
 import { type Frame, percent, place, timeRow } from '../../lanes/frame.ts';
@@ -82,7 +82,7 @@ function stepsOf(facts: TakeoverFacts, isBlamed: boolean): readonly Step[] {
     {
       node,
       atNs: resumedAt,
-      text: html`${resumed}, and its ${isBlocked ? 'delayed' : 'stale'} ${write} <b>${fates[staleWrite.fate]}</b>.`,
+      text: html`${resumed}, and its ${isBlocked ? 'delayed' : 'stale'} ${write} <b>${fateInWords(staleWrite)}</b>.`,
       isWrong: isBlamed && staleWrite.fate === 'applied',
     },
   ];

@@ -3,7 +3,7 @@
  * with the same point and outcome share one entry and one picture.
  */
 import { factsOf } from '../../../../core/evidence/index.ts';
-import { fates, type TakeoverFacts, takeover } from '../../../../core/evidence/takeover.ts';
+import { fateInWords, type TakeoverFacts, takeover } from '../../../../core/evidence/takeover.ts';
 import { second } from '../../../aggregate/axis.ts';
 import { formatCount, formatDuration, plural } from '../../../text/format.ts';
 import type { ReportInput } from '../../../types.ts';
@@ -61,7 +61,7 @@ function rankOf({ isBlamed, successor, staleWrite: { fate } }: Pause): number {
 
 function outcomeOf({ successor, staleWrite, hadClaim, lease }: Pause): string {
   if (successor === undefined) return 'No takeover was seen.';
-  const write = `${staleWrite.request?.name ?? 'write'} ${fates[staleWrite.fate]}`;
+  const write = `${staleWrite.request?.name ?? 'write'} ${fateInWords(staleWrite)}`;
   if (successor.how === 'blocked') return `Another node waited for the lock, and the delayed ${write}.`;
   if (hadClaim === false) return `The work was not claimed, so another node did it, and the delayed ${write}.`;
   const ended = { ageing: 'The lease was aged. ', disconnecting: 'Its connection to the broker was ended. ' };

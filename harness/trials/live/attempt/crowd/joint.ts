@@ -7,7 +7,7 @@ import type { RequestView } from '../../../../../core/contracts/links.ts';
 import { whyUnproven } from '../../../../../core/evidence/faults.ts';
 import { type FaultRecord, factsOf, type TrafficRecord } from '../../../../../core/evidence/index.ts';
 import { hasFailed } from '../../../../../core/evidence/storm.ts';
-import { takeover } from '../../../../../core/evidence/takeover.ts';
+import { takeover, wasStopped } from '../../../../../core/evidence/takeover.ts';
 import { maxOf } from '../../../../../core/util/extremes.ts';
 import { Joint } from '../../../../../nemesis/joint.ts';
 import { pauseAtWork } from '../../../../../nemesis/takeover/index.ts';
@@ -99,9 +99,6 @@ function hasGoneOn({ owners, instance }: Crowd, { aim, joint }: Member, records:
   });
 }
 
-/** With any other fate, only a look at the stores around that write tells what it has done. */
-const harmlessFates = ['refused', 'matched no row'];
-
 export async function pauseAmongOthers({ crowd, context, learned }: Scene, member: Member): ReturnType<Prepare> {
   const { trial, aim, joint } = member;
   const { nodes, settler, inject, idPrefix, signal } = crowd.instance.system;
@@ -129,8 +126,8 @@ export async function pauseAmongOthers({ crowd, context, learned }: Scene, membe
     const facts = factsOf(record, takeover);
     // Otherwise only the work for another customer may have told that receiver of the new token.
     const isFenced = facts?.successor?.request.to === facts?.held.to;
-    const isHarmless =
-      isFenced && harmlessFates.includes(facts?.staleWrite.fate ?? '') && !facts?.staleWrite.overwritten;
+    // With any other fate, only a look at the stores around that write tells what it has done.
+    const isHarmless = isFenced && wasStopped(facts?.staleWrite.fate) && !facts?.staleWrite.overwritten;
     const missed = whyUnproven(record) ?? (isHarmless ? undefined : 'its stale write was not refused');
     const failure = trial.failures[0] as PlayedFault['failure'];
     return { id, name: trial.name, failure, customer: aim.customer, missed, isPassedOver: facts === undefined };

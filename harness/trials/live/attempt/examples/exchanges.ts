@@ -1,7 +1,9 @@
 /** Keeps the first bytes of writes and of their responses. The traffic's records have only digests of those. */
 import type { RequestView } from '../../../../../core/contracts/links.ts';
+import { bodyOf, clipped } from '../../../../../core/evidence/excerpts.ts';
 import type { TrafficRecord } from '../../../../../core/evidence/index.ts';
 import type { ShownRequest } from '../../../../../core/evidence/proof-examples.ts';
+import { cancelledStatus } from '../../../../../core/evidence/traffic.ts';
 import type { RunningSystem } from '../../../../learn/index.ts';
 
 export interface Exchange {
@@ -14,7 +16,6 @@ export interface Exchange {
 const bytesMax = 4096;
 /** A retry loop may write without end. */
 const exchangesMax = 2000;
-const shownMax = 160;
 
 export class Exchanges {
   /** In the order in which they ended. */
@@ -46,21 +47,9 @@ export class Exchanges {
   }
 }
 
-/** A secret that is cut in two could no longer be masked, so a word is kept or left out whole. */
-export const clipped = (text: string): string =>
-  text.length <= shownMax ? text : `${text.slice(0, shownMax).replace(/[^\s,{]*$/, '')}…`;
-
-/** Of an HTTP/1 message. Empty if it is compressed, or no text. */
-export function bodyOf(message: string): string {
-  const at = message.indexOf('\r\n\r\n');
-  const [head, rest] = at === -1 ? [message, ''] : [message.slice(0, at), message.slice(at + 4)];
-  const body = /^transfer-encoding:.*chunked/im.test(head) ? rest.replace(/(?:^|\r\n)[\da-f]+\r\n/gi, '') : rest;
-  return body.includes('\ufffd') ? '' : body.replace(/\s+/g, ' ').trim();
-}
-
 export function shown({ record, received }: Exchange): ShownRequest {
   const { from, to, name = record.method, protocol, status, effect } = record;
-  if (status === undefined) return { from, to, name, response: 'none' };
+  if (status === undefined || status === cancelledStatus) return { from, to, name, response: 'none' };
   const ofStore = status >= 400 ? 'an error' : effect === 'none' ? 'no row was changed' : 'done';
   const response = protocol === 'http1' ? `${status} ${clipped(bodyOf(received))}`.trim() : ofStore;
   return { from, to, name, response };

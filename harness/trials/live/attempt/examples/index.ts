@@ -2,8 +2,8 @@
 
 import type { Change } from '../../../../../checkers/effects/index.ts';
 import { bestExamples, type ProofExample } from '../../../../../core/evidence/proof-examples.ts';
-import { takeover } from '../../../../../core/evidence/takeover.ts';
-import { failedCallsOf } from '../../../../learn/index.ts';
+import { type TakeoverFacts, takeover } from '../../../../../core/evidence/takeover.ts';
+import { failedCallsOf, statementOf } from '../../../../learn/index.ts';
 import {
   isTableOf,
   objectsOf,
@@ -45,19 +45,22 @@ export async function watchForExamples(
   const { system, roleOf } = context.instance;
   const paused = trials.find((trial) => isOf(takeover.nemesis, trial) && trials.length === 1);
   if (context.load === undefined || !(paused ?? trials.some((trial) => isOf('lost-response', trial)))) return undefined;
-  const receivers = system.nodes.filter(({ name }) => paused && roleOf(name) === lastOf(paused)?.seam.to);
-  const logs = new Map(
-    await Promise.all(receivers.map(async ({ name }) => [name, await system.followLog?.(name)] as const)),
-  );
+  const { from, to } = (paused && lastOf(paused)?.seam) ?? {};
+  const ends = system.nodes.filter(({ name }) => [from, to].includes(roleOf(name)));
+  const readers = await Promise.all(ends.map(async ({ name }) => [name, await system.followLog?.(name)] as const));
   const exchanges = new Exchanges(system.plane);
+  const staleWriteOf = async (facts: TakeoverFacts, { seams }: Passed): Promise<ProofExample | undefined> => {
+    const logs = await Promise.all(readers.map(async ([name, read]) => [name, (await read?.()) ?? ''] as const));
+    const check = seams.find(({ record }) => record && record.receivedAt === facts.staleWrite.check?.at);
+    return staleWriteIn(exchanges.all, facts, new Map(logs), check && statementOf(check));
+  };
   return {
     stop: exchanges.stop,
     async take(passed) {
       const { facts } = passed.takeover ?? {};
       // An example shows what the successor had written before.
       if (facts?.isStaleFirst) return;
-      const log = facts && (await logs.get(facts.staleWrite.request?.to ?? '')?.());
-      keep(context, facts ? staleWriteIn(exchanges.all, facts, log ?? '') : repeatOf(context, exchanges, passed));
+      keep(context, facts ? await staleWriteOf(facts, passed) : repeatOf(context, exchanges, passed));
     },
   };
 }
@@ -73,18 +76,21 @@ function repeatOf(context: AttemptContext, { all }: Exchanges, passed: Passed): 
 
 /** In the tables that this request writes by itself, through its callee, or at a stand-in. */
 function rowsOf(
-  { instance, changeLog }: AttemptContext,
+  { instance, changeLog, oracle }: AttemptContext,
   planned: PlannedFailure,
-  { changes, seams }: Passed,
+  { trial, changes, seams }: Passed,
 ): readonly NewRow[] {
   const { from, to, request } = planned.seam;
   const call = seams.find((one) => one.from === from && one.to === to && one.request === request) ?? planned.seam;
   const objects = [call, ...seamsWhileServing(call, seams)].flatMap(objectsOf);
   const ofStandIn = failedCallsOf([planned], instance.system.standIns.calls);
-  return changes.flatMap(({ is, table, key }) => {
+  return changes.flatMap((change) => {
+    const { is, table, key } = change;
     const isWritten = ofStandIn.includes(table) || objects.some((object) => isTableOf(object, table));
     const row = changeLog.latest.tables.find(({ name }) => name === table)?.rows.get(key);
-    return is === 'added' && isWritten && row !== undefined ? { table, row } : [];
+    return is === 'added' && isWritten && row !== undefined
+      ? { table, row, role: oracle.roleOf(trial.journey, change) }
+      : [];
   });
 }
 

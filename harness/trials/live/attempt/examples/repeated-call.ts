@@ -1,19 +1,24 @@
 /** A call whose response was lost, its retry, and the one row that both have left. */
 
-import { namesMoney, namesNotice, namesRepayment } from '../../../../../checkers/effects/index.ts';
+import { namesRepayment, type RowRole } from '../../../../../checkers/effects/index.ts';
+import { clipped } from '../../../../../core/evidence/excerpts.ts';
 import type { RepeatedCallExample } from '../../../../../core/evidence/proof-examples.ts';
 import { defined } from '../../../../../core/util/defined.ts';
 import { maxOf } from '../../../../../core/util/extremes.ts';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
-import { clipped, type Exchange, shown } from './exchanges.ts';
+import { type Exchange, shown } from './exchanges.ts';
 
 export interface NewRow {
   readonly table: string;
   readonly row: Readonly<Record<string, unknown>>;
+  readonly role: RowRole;
 }
 
 const callsMax = 3;
 const columnsMax = 6;
+const ofMoney: readonly RowRole[] = ['money', 'refund', 'transfer'];
+/** Each call may leave such a row, so one of them would prove nothing. */
+const incidental: readonly RowRole[] = ['notice', 'query', 'job', 'bookkeeping'];
 
 /** `lost`: its response was lost. `rows`: those that its customer has got in the tables which such a call writes. */
 export function repeatedCallIn(
@@ -30,8 +35,11 @@ export function repeatedCallIn(
   );
   const found = rowOf(calls, rows);
   if (calls.length < 2 || calls.length > callsMax || found === undefined) return undefined;
-  const { table, row } = found;
-  const cells = Object.entries(row).filter(([, value]) => value !== null && value !== undefined);
+  const { table, row, role } = found;
+  const cells = Object.entries(row)
+    .filter(([, value]) => value !== null && value !== undefined)
+    .sort(([, a], [, b]) => Number(isTime(a)) - Number(isTime(b)));
+  const isRepayment = role === 'refund' || namesRepayment(`${table} ${name}`);
   return {
     is: 'repeated call',
     calls: calls.map((call) => ({
@@ -41,13 +49,14 @@ export function repeatedCallIn(
     })),
     table,
     row: Object.fromEntries(cells.slice(0, columnsMax).map(([column, value]) => [column, clipped(textOf(value))])),
-    of: namesRepayment(`${table} ${name}`) ? 'compensation' : namesMoney(table) ? 'money' : 'record',
+    of: isRepayment ? 'compensation' : ofMoney.includes(role) ? 'money' : 'record',
   };
 }
 
-/** Without the mark that a snapshot gives a time. */
+/** A snapshot marks a time with `@`. */
+const isTime = (value: unknown): boolean => typeof value === 'string' && /^@\d{4}-/.test(value);
 const textOf = (value: unknown): string =>
-  typeof value === 'object' ? JSON.stringify(value) : String(value).replace(/^@(?=\d{4}-)/, '');
+  typeof value === 'object' ? JSON.stringify(value) : String(value).slice(Number(isTime(value)));
 
 /**
  * A customer may have several rows in that table, as for two orders. That of the call has the most of its values. If
@@ -55,8 +64,8 @@ const textOf = (value: unknown): string =>
  */
 function rowOf(calls: readonly Exchange[], all: readonly NewRow[]): NewRow | undefined {
   const text = calls.map(({ sent, received }) => sent + received).join();
-  const records = all.filter(({ table }) => !namesNotice(table));
-  const { table } = records.find((one) => namesMoney(one.table)) ?? records[0] ?? {};
+  const records = all.filter(({ role }) => !incidental.includes(role));
+  const { table } = records.find(({ role }) => ofMoney.includes(role)) ?? records[0] ?? {};
   const rows = records.filter((one) => one.table === table);
   const scoreOf = ({ row }: NewRow): number => Object.values(row).filter((one) => text.includes(textOf(one))).length;
   const [best, other] = rows.filter((one) => scoreOf(one) === maxOf(rows.map(scoreOf)));

@@ -1,38 +1,75 @@
-/** The stale request of a paused node beside that of its successor. */
+/** The stale request of a paused node, or the read by which it has fenced itself, beside a request of its successor. */
+import { bodyOf, clipped } from '../../../../../core/evidence/excerpts.ts';
 import type { StaleWriteExample, Values } from '../../../../../core/evidence/proof-examples.ts';
-import type { TakeoverFacts } from '../../../../../core/evidence/takeover.ts';
+import { type TakeoverFacts, wasStopped } from '../../../../../core/evidence/takeover.ts';
 import { namesCredential } from '../../../../../core/secrets/index.ts';
-import { defined } from '../../../../../core/util/defined.ts';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
-import { bodyOf, clipped, type Exchange, shown } from './exchanges.ts';
+import { type Exchange, shown } from './exchanges.ts';
 
 /** These differ between any two requests. */
 const incidental = /^(?:host|date|connection|content-length)$|trace|span|request-?id|correlation|baggage|^x-b3/;
 const differencesMax = 4;
-const refusalWords = ['stale', 'fenc', 'reject', 'refus'];
+/** Not the refusal of a connection. */
+const refusalWords = [/stale/i, /fenc/i, /reject/i, /(?<!conn|connection )refus/i];
 
-/** `log`: what the receiver has printed during the attempt. */
+type Requests = Pick<StaleWriteExample, 'stale' | 'successor'>;
+
+/** `logs`: by node, what it has printed during the attempt. `statement`: that of the sender's check, without values. */
 export function staleWriteIn(
   exchanges: readonly Exchange[],
-  { staleWrite, successor, pausedAt, resumedAt }: TakeoverFacts,
-  log: string,
+  facts: TakeoverFacts,
+  logs: ReadonlyMap<string, string>,
+  statement?: string,
 ): StaleWriteExample | undefined {
-  const stale = exchanges.find(({ record }) => record.receivedAt === staleWrite.request?.at);
-  const isTwin = ({ record }: Exchange): boolean =>
-    record.from === successor?.node && record.name === stale?.record.name && record.shape === stale?.record.shape;
-  const differences = (other: Exchange): number => Object.keys(stale ? unlike(other, stale) : {}).length;
-  // The successor may have sent that request for several steps, or for the customer's next order.
-  const [twin] = exchanges.filter(isTwin).sort((a, b) => differences(a) - differences(b));
-  if (stale === undefined || twin === undefined || successor?.how !== 'took over') return undefined;
-  const isRefused = ['refused', 'matched no row'].includes(staleWrite.fate);
+  const { node, staleWrite, successor, pausedAt, resumedAt } = facts;
+  const { fate, check } = staleWrite;
+  const requests = check === undefined ? twinsIn(exchanges, facts) : checkIn(exchanges, facts, check, statement);
+  if (requests === undefined || successor?.how !== 'took over') return undefined;
+  const isRefused = wasStopped(fate) || check !== undefined;
+  const [ofReceiver, ofSender] = [fate === 'refused' ? [requests.stale.to] : [], fate === 'shut out' ? [] : [node]];
+  const [logged] = (isRefused ? [...ofReceiver, ...ofSender] : []).flatMap((loggedBy) => {
+    const logLine = lineOfRefusalIn(logs.get(loggedBy) ?? '');
+    return logLine === undefined ? [] : { logLine, loggedBy };
+  });
   return {
     is: 'stale write',
-    stale: { ...shown(stale), differing: firstOf(unlike(stale, twin)) },
-    successor: { ...shown(twin), differing: firstOf(unlike(twin, stale)) },
+    ...requests,
     pausedMs: Math.round(msOf(resumedAt - pausedAt)),
     isRefused,
-    ...defined({ logLine: isRefused ? lineOfRefusalIn(log) : undefined }),
+    fate,
+    ...logged,
   };
+}
+
+function twinsIn(exchanges: readonly Exchange[], { staleWrite, successor }: TakeoverFacts): Requests | undefined {
+  const stale = exchanges.find(({ record }) => record.receivedAt === staleWrite.request?.at);
+  if (stale === undefined) return undefined;
+  const isTwin = ({ record }: Exchange): boolean =>
+    record.from === successor?.node && record.name === stale.record.name && record.shape === stale.record.shape;
+  const differences = (other: Exchange): number => Object.keys(unlike(other, stale)).length;
+  // The successor may have sent that request for several steps, or for the customer's next order.
+  const [twin] = exchanges.filter(isTwin).sort((a, b) => differences(a) - differences(b));
+  return (
+    twin && {
+      stale: { ...shown(stale), differing: firstOf(unlike(stale, twin)) },
+      successor: { ...shown(twin), differing: firstOf(unlike(twin, stale)) },
+    }
+  );
+}
+
+function checkIn(
+  exchanges: readonly Exchange[],
+  { node, successor }: TakeoverFacts,
+  { name, to }: TakeoverFacts['held'],
+  statement = name,
+): Requests | undefined {
+  const write = exchanges.find(({ record }) => record.receivedAt === successor?.request.at);
+  return (
+    write && {
+      stale: { from: node, to, name: statement, response: 'done', differing: {} },
+      successor: { ...shown(write), differing: {} },
+    }
+  );
 }
 
 const firstOf = (values: Values): Values => Object.fromEntries(Object.entries(values).slice(0, differencesMax));
@@ -67,8 +104,10 @@ function fieldsOf(body: string): readonly (readonly [string, string])[] {
   }
 }
 
+/** Without the time, the thread and the logger, which may fill a whole line. */
 function lineOfRefusalIn(log: string): string | undefined {
-  const scoreOf = (line: string): number => refusalWords.filter((word) => line.toLowerCase().includes(word)).length;
+  const scoreOf = (line: string): number => refusalWords.filter((word) => word.test(line)).length;
   const [best = ''] = log.split('\n').sort((a, b) => scoreOf(b) - scoreOf(a));
-  return scoreOf(best) > 0 ? clipped(best.trim()) : undefined;
+  const message = best.replace(/^\d\S*[ T]\d\d:\S+ .*? [:-] /, '');
+  return scoreOf(best) > 0 ? clipped((scoreOf(message) > 0 ? message : best).trim()) : undefined;
 }
