@@ -76,7 +76,7 @@ export function describeNextCommand(command: TypedCommand, correction: Correctio
   }
   const { variables, without, before, remedies } = proposal;
   const start = proposal.start.map((one) => withAssignments(one, variables));
-  if (start.length + without.length + remedies.length === 0) return '';
+  if (start.length + without.length + before.length + remedies.length === 0) return '';
   const next = leavingOut(prepared(withValues(command, '--start', [...starts, ...start])), [...leftOut, ...without]);
   const runner = runnerIn(command.test, directory);
   const file = runner && firstTestFileFor(runner, directory);

@@ -132,3 +132,24 @@ it('suggests its own program for each service of a Go module', () => {
   for (const name of ['go.mod', 'cmd/api/main.go', 'cmd/relay/main.go']) write(name);
   expect(after({ lacks: 'commands' }, []).text).toMatch(/-o bin\/relay \.\/cmd\/relay.*'relay: PORT=82 bin\/relay'/s);
 });
+
+it.each([
+  ['pom.xml', 'org.springframework.boot', 'java -Dserver.port=81 -jar target/*.jar'],
+  ['pom.xml', '', 'PORT=81 java -jar target/*.jar'],
+  ['manage.py', '', 'python3 manage.py runserver 81 --noreload'],
+  ['main.py', 'FastAPI()', 'python3 -m uvicorn main:app --port 81'],
+])("suggests the framework's own setting for the port: %s %s", (file, text, start) => {
+  write('compose.yaml', 'services: { api: { build: ., ports: ["81:80"] } }');
+  write(file, text);
+  expect(after({ lacks: 'commands' }, []).text).toContain(`--start 'api: ${start}'`);
+});
+
+it('suggests only the build if the Dockerfile can start its result', () => {
+  write('compose.yaml', 'services: { api: { build: ., ports: ["81:80"] }, jobs: { build: . } }');
+  write('pom.xml');
+  const stages = ['FROM a', 'WORKDIR /src', 'COPY pom.xml .', 'RUN mvn package', 'FROM b'];
+  write('Dockerfile', [...stages, 'COPY --from=0 /src/target/a.jar a.jar', 'CMD node a.jar'].join('\n'));
+  expect(after({ lacks: 'commands' }, []).text).toMatch(
+    / run +\(cd \S+ && mvn package\)\n +npx harness explore -- npm test\n$/,
+  );
+});

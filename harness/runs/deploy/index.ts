@@ -33,7 +33,9 @@ export async function deploy(run: Run): Promise<Deployment> {
   if (target.project?.prepare !== undefined && run.config.attach !== undefined)
     remark('`prepare` is not run under --attach, because the stores are not fresh');
   const services = target.services?.(optionValuesOf(target, deploymentOptions.targetOptions));
-  const notApplied = 'prepare' in driver && driver.containers === undefined ? (services?.checkAsProcesses() ?? []) : [];
+  const asProcesses = 'prepare' in driver && driver.containers === undefined ? services : undefined;
+  const notApplied = asProcesses?.checkAsProcesses() ?? [];
+  for (const text of asProcesses?.outdatedBuilds?.() ?? []) remark(text);
   if (notApplied.length > 0)
     remark(`not applied: ${notApplied.join(', ')}; services run as processes, unless you say --driver docker`, {
       isAside: true,

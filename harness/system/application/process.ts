@@ -64,7 +64,7 @@ export const asPort = (text: string | number | undefined): number | undefined =>
   Number.isInteger(Number(text)) && Number(text) > 0 && Number(text) < 65_536 ? Number(text) : undefined;
 
 const portOption =
-  /(?:--port[= ]|\s-p ?|runserver |(?:[ =]|tcp:\/\/)(?:0\.0\.0\.0|127\.0\.0\.1|localhost)?:)(\d{2,5})\b/g;
+  /(?:--port[= ]|(?:--|-D)(?:server|quarkus\.http|micronaut\.server)\.port=|\s-p ?|runserver |(?:[ =]|tcp:\/\/)(?:0\.0\.0\.0|127\.0\.0\.1|localhost)?:)(\d{2,5})\b/g;
 
 /** `PORT=4000` comes first, so that a user can always say it. Options count only in the last of several commands. */
 export function portIn(command: string): number | undefined {

@@ -4,10 +4,11 @@ import { obstaclesIn } from '../compose/obstacles.ts';
 import type { Service } from '../compose/services.ts';
 import { surveyProject } from '../compose/survey.ts';
 import { composeFileOfScripts } from './npm-scripts.ts';
+import { portIn } from './process.ts';
 import { type ApplicationOptions, processesOf } from './processes.ts';
 import { nodeNameOf } from './procfile.ts';
 import { isBacking, ofTests, publishedBy, replacedAmong } from './replaced.ts';
-import { sqlMigrationsIn, type UsualCommands, usualCommandsIn } from './usual-commands.ts';
+import { sqlMigrationsIn, type UsualCommands, usualCommandsIn, type Wanted } from './usual-commands.ts';
 
 export interface Proposal {
   /** Values to add to these flags. */
@@ -24,7 +25,7 @@ export interface Proposal {
 
 const unknownCommand = '<the command that starts it>';
 
-function commandsAmong(root: string, folders: readonly string[], service?: string): UsualCommands {
+function commandsAmong(root: string, folders: readonly string[], service?: Wanted): UsualCommands {
   const all = folders.map((folder) => usualCommandsIn(root, path.resolve(root, folder), service));
   return all.find(({ start }) => start !== undefined) ?? usualCommandsIn(root, root);
 }
@@ -49,7 +50,9 @@ export function proposalFor(
   const compose = options.compose ?? ofScripts;
   const survey = compose === undefined ? undefined : surveyProject(path.resolve(root, compose));
   const services = (survey?.services ?? []).filter(({ name }) => !options.without?.includes(name));
-  const obstacles = obstaclesIn(services);
+  const all = obstaclesIn(services);
+  // Once it is built, such a service starts as its Dockerfile says.
+  const obstacles = all.filter(({ build }) => build === undefined);
   const isStuck = ({ name }: Service): boolean =>
     ofScripts !== undefined || failed.includes(name) || obstacles.some(({ service }) => service === name);
   const own = services.filter((one) => !isBacking(one) && !ofTests.test(one.name));
@@ -58,9 +61,10 @@ export function proposalFor(
   const usual = commandsAmong(root, ['backend', '.', 'server', 'api']);
   const stuck = isStarted ? [] : (built.length > 0 ? built : servers.slice(0, 1)).filter(isStuck);
   const commands = stuck.map((service) => {
-    const found = commandsAmong(root, foldersOf(service), service.name);
     const port = publishedBy(service)[0];
-    const words = [`${nodeNameOf(service.name)}:`, port && `PORT=${port}`, found.start ?? unknownCommand];
+    const found = commandsAmong(root, foldersOf(service), { name: service.name, port });
+    const variable = port && portIn(found.start ?? '') !== port && `PORT=${port}`;
+    const words = [`${nodeNameOf(service.name)}:`, variable, found.start ?? unknownCommand];
     return {
       ...found,
       prepare: found.prepare ?? sqlMigrationsIn(root, service),
@@ -71,6 +75,7 @@ export function proposalFor(
   const start = commands.map((one) => one.start);
   const replaced = replacedAmong(services, processesOf(root, isStarted ? options : { start })?.processes ?? []);
   const rest = obstacles.filter(({ service }) => !replaced.has(service));
+  const builds = all.flatMap(({ service, build }) => (replaced.has(service) ? [] : (build ?? [])));
   const ofStores = rest.filter(
     ({ service, remedy }) => remedy && services.some((one) => one.name === service && isBacking(one)),
   );
@@ -79,7 +84,7 @@ export function proposalFor(
     variables: ofScripts === undefined ? {} : { COMPOSE_FILE: ofScripts },
     prepare: isStarted ? usual.prepare : commands.find(({ prepare }) => prepare)?.prepare,
     without: rest.filter((one) => !ofStores.includes(one)).map(({ service }) => service),
-    before: [...new Set(commands.flatMap(({ before }) => before))],
+    before: [...new Set([...builds, ...commands.flatMap(({ before }) => before)])],
     remedies: ofStores.map(({ why, remedy }) => `${why}; ${remedy}`),
   };
 }

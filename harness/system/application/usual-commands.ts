@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { entriesOf } from '../../../drivers/volumes/entries.ts';
 import { quoted } from '../../config/index.ts';
+import { isSideJar } from '../compose/copies.ts';
 import type { Service } from '../compose/services.ts';
 import { serverIn } from './npm-scripts.ts';
 import { scriptsIn, textOf } from './process.ts';
@@ -21,7 +22,16 @@ interface Folder {
   list(name: string): readonly string[];
 }
 
-type Guess = (folder: Folder, service?: string) => Partial<UsualCommands> | undefined;
+/** The service of a compose file that the command is to replace. */
+export interface Wanted {
+  readonly name: string;
+  /** A framework that ignores `PORT` gets it by its own setting. */
+  readonly port: number | undefined;
+}
+
+type Guess = (folder: Folder, service?: Wanted) => Partial<UsualCommands> | undefined;
+
+const withPort = (setting: string, service?: Wanted): string => (service?.port ? ` ${setting}${service.port}` : '');
 
 const inOrder = (...commands: readonly (string | false | undefined)[]): string | undefined =>
   commands.filter(Boolean).join(' && ') || undefined;
@@ -43,32 +53,49 @@ const ofNode: Guess = ({ directory, has }) => {
   };
 };
 
-const ofPython: Guess = ({ has, text }) => {
+const ofPython: Guess = ({ has, text }, service) => {
   const python = ['.venv', 'venv', '../.venv'].map((one) => `${one}/bin/python`).find(has) ?? 'python3';
   if (has('manage.py'))
-    return { start: `${python} manage.py runserver --noreload`, prepare: `${python} manage.py migrate` };
+    return {
+      start: `${python} manage.py runserver${withPort('', service)} --noreload`,
+      prepare: `${python} manage.py migrate`,
+    };
   const files = ['', 'app/', 'src/'].flatMap((at) => ['main', 'app', 'wsgi', '__init__'].map((name) => at + name));
   const prepare = inOrder(has('alembic.ini') && `${python} -m alembic upgrade head`);
   for (const file of files) {
     const module = file.replace('/__init__', '').replace('/', '.');
     const [flask, source] = [`${python} -m flask --app ${module}`, text(`${file}.py`)];
-    if (/\bFastAPI\(/.test(source)) return { start: `${python} -m uvicorn ${module}:app`, prepare };
+    if (/\bFastAPI\(/.test(source))
+      return { start: `${python} -m uvicorn ${module}:app${withPort('--port ', service)}`, prepare };
     if (/\bFlask\(/.test(source))
-      return { start: `${flask} run`, prepare: has('migrations/alembic.ini') ? `${flask} db upgrade` : prepare };
+      return {
+        start: `${flask} run${withPort('--port ', service)}`,
+        prepare: has('migrations/alembic.ini') ? `${flask} db upgrade` : prepare,
+      };
   }
   return undefined;
 };
 
-const ofJava: Guess = ({ has, list }) => {
-  if (!['pom.xml', 'build.gradle', 'build.gradle.kts'].some(has)) return undefined;
+const portsOfJava: readonly (readonly [RegExp, string])[] = [
+  [/io\.quarkus/, '-Dquarkus.http.port='],
+  [/io\.micronaut/, '-Dmicronaut.server.port='],
+  [/org\.springframework\.boot/, '-Dserver.port='],
+];
+
+const ofJava: Guess = ({ has, list, text }, service) => {
+  const file = ['pom.xml', 'build.gradle', 'build.gradle.kts'].find(has);
+  if (file === undefined) return undefined;
+  const [, setting] = portsOfJava.find(([sign]) => sign.test(text(file))) ?? [];
+  const java = `java${setting === undefined ? '' : withPort(setting, service)}`;
   const [folder, build] = has('pom.xml')
     ? ['target', `${has('mvnw') ? './mvnw' : 'mvn'} package -DskipTests`]
     : ['build/libs', `${has('gradlew') ? './gradlew' : 'gradle'} bootJar`];
-  const jar = list(folder).find((name) => /^(?!original-).*(?<!-plain|-sources|-javadoc|-tests)\.jar$/.test(name));
-  return { start: `java -jar ${folder}/${jar ? quoted(jar) : '*.jar'}`, before: jar ? [] : [build] };
+  const jar = list(folder).find((name) => name.endsWith('.jar') && !isSideJar(name));
+  return { start: `${java} -jar ${folder}/${jar ? quoted(jar) : '*.jar'}`, before: jar ? [] : [build] };
 };
 
-const ofGo: Guess = ({ has, list }, service) => {
+const ofGo: Guess = ({ has, list }, wanted) => {
+  const service = wanted?.name;
   if (!has('go.mod')) return undefined;
   const programs = has('main.go') ? [] : list('cmd');
   if (service !== undefined && programs.length > 1 && programs.includes(service)) {
@@ -86,14 +113,14 @@ const ofRust: Guess = ({ text }) => {
 };
 
 const byFile =
-  (file: string, start: string, prepare: string): Guess =>
-  ({ has }) =>
-    has(file) ? { start, prepare } : undefined;
+  (file: string, start: string, prepare: string, setting?: string): Guess =>
+  ({ has }, service) =>
+    has(file) ? { start: start + (setting === undefined ? '' : withPort(setting, service)), prepare } : undefined;
 
 /** Node.js comes last, because projects in other languages have a package.json for their assets. */
 const guesses: readonly Guess[] = [
   byFile('bin/rails', 'bin/rails server', 'bin/rails db:prepare'),
-  byFile('artisan', 'php artisan serve', 'php artisan migrate --force --seed'),
+  byFile('artisan', 'php artisan serve', 'php artisan migrate --force --seed', '--port='),
   byFile('mix.exs', 'mix phx.server', 'mix ecto.setup'),
   ...[ofPython, ofJava, ofGo, ofRust, ofNode],
 ];
@@ -110,7 +137,7 @@ export function sqlMigrationsIn(root: string, { directory, environment }: Servic
 }
 
 /** The commands are for `root`, also where the application is in a folder below. */
-export function usualCommandsIn(root: string, directory: string, service?: string): UsualCommands {
+export function usualCommandsIn(root: string, directory: string, service?: Wanted): UsualCommands {
   const folder: Folder = {
     directory,
     has: (name) => existsSync(path.join(directory, name)),

@@ -1,6 +1,9 @@
 /** How far processes of this machine are the system that a compose file describes. */
+import path from 'node:path';
 import { inspect } from 'node:util';
 import { FailedStart } from '../failed-start.ts';
+import { newerSourceOf } from './builds.ts';
+import { stageOf } from './dockerfile.ts';
 import { startInComposeFile, startInDockerfile } from './from-dockerfile.ts';
 import { imageOf, isOfficial, isVariant, serverOf, usualCommandOf } from './images/index.ts';
 import { obstacleToScript } from './images/script.ts';
@@ -58,6 +61,19 @@ export function obstacleTo(service: Service): string | undefined {
   if (!isOfficial(service) && !isVariant(service))
     return `${name} has the image ${given.image}, which is set up differently from the official one`;
   return obstacleToScript(server, service) ?? server.obstacleTo?.(service);
+}
+
+/** A note for each build on this machine that lacks a later change of its sources. */
+export function outdatedBuilds(services: readonly Service[]): readonly string[] {
+  const sources = services.map((service) => {
+    const [start, stage] = [startInDockerfile(service), stageOf(service)];
+    const files = start?.command.map((word) => path.resolve(start.directory, word));
+    return files && stage && newerSourceOf(files, stage, service.directory);
+  });
+  return [...new Set(sources.flatMap((source) => source ?? []))].map((source) => {
+    const names = services.filter((_, at) => sources[at] === source).map(({ name }) => name);
+    return `${path.relative('.', source)} has changed since the build of ${names.join(', ')}; the harness builds nothing, so build again to test that change`;
+  });
 }
 
 /** Keys that are applied, or that don't change how a service behaves. */

@@ -29,6 +29,8 @@ export interface Stage {
   /** Those of TCP. Of a range, only the first. */
   readonly ports: readonly number[];
   readonly copies: readonly Copy[];
+  /** The shell commands of `RUN`, with the values of the variables that the file sets. */
+  readonly runs: readonly string[];
   readonly stopSignal?: string;
 }
 
@@ -43,6 +45,7 @@ export const emptyStage: Stage = {
   workdir: '/',
   ports: [],
   copies: [],
+  runs: [],
 };
 
 /** By `build`. Many steps ask for the stage of a service. */
@@ -113,9 +116,10 @@ interface Around {
 
 function built(base: Stage, instructions: readonly Instruction[], around: Around): Stage {
   // These grow in place, because a copy for each instruction takes quadratic time.
-  const [args, environment, copies] = [{ ...base.args }, { ...base.environment }, [...base.copies]];
+  const [args, environment] = [{ ...base.args }, { ...base.environment }];
+  const [copies, runs] = [[...base.copies], [...base.runs]];
   const values = { ...args, ...environment };
-  let stage: Stage = { ...base, args, environment, copies };
+  let stage: Stage = { ...base, args, environment, copies, runs };
   const change = ([keyword, rest]: Instruction): Partial<Stage> => {
     const words = (): readonly string[] => expanded(rest, values);
     switch (keyword) {
@@ -144,6 +148,12 @@ function built(base: Stage, instructions: readonly Instruction[], around: Around
           entrypoint: execForm(rest) ?? [...stage.shell, rest],
           command: stage.command === base.command ? [] : stage.command,
         };
+      case 'RUN': {
+        const command = rest.replace(/^(?:--\S+\s+)*/, '');
+        const script = execForm(command)?.join(' ') ?? command;
+        runs.push(script.replace(/\$(?:(\w+)|\{(\w+)\})/g, (whole, bare, name = bare) => values[name] ?? whole));
+        return {};
+      }
       case 'COPY':
       case 'ADD':
         copies.push(...copiesIn(rest, values, stage.workdir, around.stages));

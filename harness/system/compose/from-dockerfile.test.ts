@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -93,8 +93,8 @@ describe('the command of a Dockerfile', () => {
     [`${app} | CMD ["not-installed", "main:app"]`, /^install not-installed or put it on your PATH/],
     [`${app} | CMD ["node", "/app/build/main.js"]`, /^build api here/],
     [`${app} | FROM a | COPY --from=0 /app/server /server | CMD ["/server"]`, /^build api here/],
-    [`${app} | FROM a | COPY --from=0 /out/api /api | CMD ["/api"]`, /^build api into a folder/],
-    [`${app} | FROM a | COPY --from=0 /out/api /usr/local/bin/my-api | CMD ["my-api"]`, /^build my-api into a/],
+    [`${app} | FROM a | COPY --from=0 /out/api /api | CMD ["/api"]`, /^build api into \S+\/bin;/],
+    [`${app} | FROM a | COPY --from=0 /out/api /usr/local/bin/my-api | CMD ["my-api"]`, /^build api into \S+\/bin;/],
     [`FROM a | COPY --from=other/image /out/api /api | CMD ["/api"]`, /^--driver docker/],
   ])('is refused with a remedy first, if there is one that would help: %s', (dockerfile, advice) => {
     serviceOf(dockerfile);
@@ -122,6 +122,55 @@ describe('the command of a Dockerfile', () => {
       D: '$A',
       LIB: `${root}/api:/lib`,
     });
+  });
+});
+
+describe('what an earlier stage builds', () => {
+  const write = (name: string, mode = 0o644): void => {
+    mkdirSync(path.dirname(path.join(root, name)), { recursive: true });
+    writeFileSync(path.join(root, name), '', { mode });
+  };
+  const ofJar = (folder: string, jar: string): string =>
+    `FROM maven AS build | WORKDIR /src | COPY ${folder}/pom.xml . | RUN mvn dependency:go-offline | COPY ${folder}/src src | ` +
+    `RUN --mount=type=cache,target=/m2 apt-get install git && mvn -q package | ` +
+    `FROM jre | WORKDIR /app | COPY --from=build /src/target/${jar} app.jar | CMD ["node", "-jar", "app.jar"]`;
+  const ofGo = (output: string): string =>
+    `FROM go AS b | ARG NAME=relay | WORKDIR /src | COPY . . | RUN CGO_ENABLED=0 go build -o ${output} ./cmd/$NAME | ` +
+    `RUN go build -o /out/other ./cmd/other | FROM scratch | COPY --from=b ${output} /run | CMD ["/run"]`;
+  const buildOf = (dockerfile: string): string | undefined =>
+    startInDockerfile(serviceOf(dockerfile))?.build?.replace(path.relative('.', root), '~').replaceAll(root, '~');
+  for (const name of ['new/pom.xml', 'shop/pom.xml', 'shop/target/shop.jar', 'shop/target/shop-plain.jar']) write(name);
+  write('shop/src/main/java/Shop.java');
+  write('bin/built', 0o755);
+
+  it.each([
+    [ofJar('shop', 'shop.jar'), '~/shop/target: node -jar ~/shop/target/shop.jar'],
+    [ofJar('shop', '*.jar'), '~/shop/target: node -jar ~/shop/target/shop.jar'],
+    [ofGo('/out/built'), '~: ~/bin/built'],
+  ])('starts from the same build in the project: %s', (dockerfile, start) => {
+    expect(startOf(dockerfile)).toBe(start);
+  });
+
+  it.each([
+    [ofJar('new', 'shop.jar'), '(cd ~/new && mvn -q package)'],
+    [ofJar('new', '*.jar'), '(cd ~/new && mvn -q package)'],
+    [ofGo('/out/relay'), '(cd ~ && CGO_ENABLED=0 go build -o ~/bin/relay ./cmd/relay)'],
+    [ofGo('/src/relay'), '(cd ~ && CGO_ENABLED=0 go build -o ~/relay ./cmd/relay)'],
+  ])('is asked for with only the command that builds it: %s', (dockerfile, build) => {
+    expect(buildOf(dockerfile)).toBe(build);
+    expect(compose(file).services({}).checkAsProcesses).toThrow(
+      expect.objectContaining({ advice: expect.stringMatching(/^build it first: /) }),
+    );
+  });
+
+  it('gets a note if a source has changed since, whatever date the jar has', () => {
+    serviceOf(ofJar('shop', 'shop.jar'));
+    const notes = (): readonly string[] | undefined => compose(file).services({}).outdatedBuilds?.();
+    utimesSync(path.join(root, 'shop/target/shop.jar'), 0, 0);
+    expect(notes()).toEqual([]);
+    const later = new Date(Date.now() + 60_000);
+    utimesSync(path.join(root, 'shop/src/main/java/Shop.java'), later, later);
+    expect(notes()).toEqual([expect.stringContaining('Shop.java has changed since the build of api')]);
   });
 });
 

@@ -2,9 +2,11 @@
  * Starts a service as its Dockerfile says, with the files of this machine. Nothing is built: each path of the image is
  * traced back, through mounts and `COPY`, to the file that it would come from.
  */
-import { accessSync, constants, existsSync, statSync } from 'node:fs';
+import { accessSync, constants, existsSync } from 'node:fs';
 import path from 'node:path';
-import { type Copy, emptyStage, type Stage, stageOf } from './dockerfile.ts';
+import { buildOf, folderOfPrograms } from './builds.ts';
+import { copyOf, isFile, isFolder, isWithin, parentsOfCopies, sourcesOf } from './copies.ts';
+import { emptyStage, type Stage, stageOf } from './dockerfile.ts';
 import { imageOf, serverOf } from './images/index.ts';
 import { type Service, sourceOf, wordsRun } from './services.ts';
 import { withPaths, wordsOfScript } from './shell.ts';
@@ -14,6 +16,8 @@ export interface Start extends Pick<Service, 'command' | 'directory' | 'environm
   readonly obstacle: string | undefined;
   /** What would remove the obstacle, if anything but another command can. */
   readonly remedy?: string;
+  /** The shell command that does so, if only a build is missing. */
+  readonly build?: string;
 }
 
 export const toInstall = (program: string): string =>
@@ -119,8 +123,9 @@ function onThisMachine([program = '', ...rest]: readonly string[], service: Serv
     const inside = path.posix.resolve(workdir, word);
     const [found] = inside === workdir ? [directory] : find(inside);
     if (!word.startsWith('/')) {
+      if (found === undefined && /\.\w+$/.test(word) && copyOf(inside, stage) !== undefined) lacking.push(word);
       // `app` may be a module or a subcommand, so only the name of a file counts.
-      if (found === undefined || !statSync(found).isFile()) return word;
+      if (found === undefined || !isFile(found)) return word;
       usesProject = true;
       return found === path.resolve(directory, word) ? word : found;
     }
@@ -135,10 +140,12 @@ function onThisMachine([program = '', ...rest]: readonly string[], service: Serv
   const environment = { ...variablesOf(stage, find), ...service.environment };
   const onPath = (stage.environment['PATH'] ?? '').split(':').concat('/usr/local/bin', '/usr/bin');
   const places = (program.includes('/') ? [workdir] : onPath).map((folder) => path.posix.resolve('/', folder, program));
-  const name = path.posix.basename(program);
-  const isBuilt = places.some((place) => find(place).length === 0 && comesFromStage(place, stage));
+  const [ofStage] = places
+    .flatMap((place) => (find(place).some(isFile) ? [] : (copyOf(place, stage) ?? [])))
+    .filter(({ from }) => typeof from === 'object');
+  const names = ofStage && [ofStage.source, program].map((one) => path.posix.basename(one));
   const [traced] = program.includes('/') ? [] : places.flatMap(find);
-  const copied = traced ?? (isBuilt ? builtHere(name, { ...service, environment }) : undefined);
+  const copied = traced ?? (names && builtHere(names, { ...service, environment }));
   const first = copied ?? (program.includes('/') ? here(program) : program);
   const command = [first, ...rest.map((word, at) => withPaths(word, here, rest[at - 1]))];
   if (!isProgram(first, { directory, environment })) lacking.unshift(program);
@@ -148,77 +155,31 @@ function onThisMachine([program = '', ...rest]: readonly string[], service: Serv
       : usesProject || copied !== undefined
         ? undefined
         : `starts ${program} with none of the project's files, so it depends on the rest of its image`;
+  const start = { command, directory, environment, obstacle };
   const [needed] = lacking;
-  if (needed === undefined) return { command, directory, environment, obstacle };
+  if (needed === undefined) return start;
+  const inside = path.posix.resolve(workdir, needed);
+  const copy = needed === program ? ofStage : copyOf(inside, stage);
+  const build = copy && buildOf(copy, service.directory, needed === program);
+  if (build !== undefined) return { ...start, build, remedy: `build it first: ${build}` };
   // A program that `RUN` leaves outside the copied folders, as in /out, has no place here at which it would be found.
-  const hasPlace = sourcesOf(path.posix.resolve(workdir, needed), stage, service.directory).length > 0;
-  if (isBuilt && needed === program && !hasPlace) {
-    const remedy = `build ${name} into a folder within ${service.directory}, and put that folder on your PATH`;
-    return { command, directory, environment, obstacle, remedy };
-  }
+  const hasPlace = sourcesOf(inside, stage, service.directory).length > 0;
+  if (needed === program && names !== undefined && !hasPlace)
+    return { ...start, remedy: `build ${names[0]} into ${path.join(service.directory, folderOfPrograms)}` };
   const isOnPath = needed === program && !first.includes('/');
-  if (isOnPath ? !usesProject : !hasPlace) return { command, directory, environment, obstacle };
-  const remedy = isOnPath ? toInstall(first) : `build ${service.name} here, as its Dockerfile does`;
-  return { command, directory, environment, obstacle, remedy };
+  if (isOnPath ? !usesProject : !hasPlace) return start;
+  return { ...start, remedy: isOnPath ? toInstall(first) : `build ${service.name} here, as its Dockerfile does` };
 }
 
-/** Does the Dockerfile copy this very file from another of its stages? */
-const comesFromStage = (inside: string, { copies }: Stage): boolean =>
-  copies.some(
-    ({ from, source, target }) =>
-      typeof from === 'object' && inside === (target.endsWith('/') ? target + path.posix.basename(source) : target),
-  );
-
 /** Only folders of the project count: this machine has other programs with names such as `service`. */
-function builtHere(name: string, service: Service): string | undefined {
-  return foldersOnPath(service.environment)
-    .map((folder) => path.resolve(service.directory, folder, name))
+function builtHere(names: readonly string[], service: Service): string | undefined {
+  return [...foldersOnPath(service.environment), folderOfPrograms, '.']
+    .flatMap((folder) => names.map((name) => path.resolve(service.directory, folder, name)))
     .find((file) => isWithin(file, service.directory) && isProgram(file, service));
 }
 
 const foldersOnPath = (environment: Service['environment']): readonly string[] =>
   (environment['PATH'] ?? process.env['PATH'] ?? '').split(':');
-
-const isWithin = (inside: string, folder: string): boolean => `${inside}/`.startsWith(path.posix.join(folder, '/'));
-
-/** Where a path of the stage may come from, by the latest `COPY` first. */
-function sourcesOf(inside: string, { copies }: Stage, context: string): readonly string[] {
-  return copies.toReversed().flatMap((copy) => {
-    if (!isWithin(inside, copy.target)) return [];
-    const { source, target } = copy;
-    const rest = path.posix.relative(target, inside);
-    const isItself = target.endsWith('/') && matches(path.posix.basename(source), rest);
-    const files = isItself ? behind(copy, path.posix.join(path.posix.dirname(source), rest), context) : [];
-    const others = behind(copy, path.posix.join(source, rest), context);
-    // A folder's contents are copied, and not the folder. A file that is copied into a folder is not that folder.
-    return [...files.filter(isFile), ...others.filter((one) => !(rest === '' && target.endsWith('/') && isFile(one)))];
-  });
-}
-
-function behind({ from }: Copy, source: string, context: string): readonly string[] {
-  const absolute = path.posix.resolve('/', source);
-  if (from === 'context') return [path.resolve(context, `.${absolute}`)];
-  return from === 'outside' ? [] : sourcesOf(absolute, from, context);
-}
-
-/** After `COPY api/main.py .` or `COPY api/src src`, the folder `api` is the nearest thing to the working directory. */
-function parentsOfCopies(workdir: string, { copies }: Stage, context: string): readonly string[] {
-  return copies.toReversed().flatMap((copy) => {
-    const { source, target } = copy;
-    if (![path.posix.resolve(target), path.posix.dirname(target)].includes(workdir) || workdir === '/') return [];
-    const sources = behind(copy, source, context);
-    const isWhole = path.posix.resolve(target) === workdir && sources.some(isFolder);
-    return isWhole ? [] : sources.map((one) => path.dirname(one)).filter(isFolder);
-  });
-}
-
-const matches = (pattern: string, name: string): boolean =>
-  new RegExp(
-    `^${pattern.replace(/[^\w*]/g, (sign) => (sign === '?' ? '.' : `\\${sign}`)).replaceAll('*', '[^/]*')}$`,
-  ).test(name);
-
-const isFile = (file: string): boolean => existsSync(file) && statSync(file).isFile();
-const isFolder = (file: string): boolean => existsSync(file) && statSync(file).isDirectory();
 
 /** A service's home and data folder are the run's, and its PATH goes on with that of this machine. */
 function variablesOf(stage: Stage, find: (inside: string) => readonly string[]): Service['environment'] {

@@ -11,7 +11,7 @@ import type { GivenCommand, TargetDefinition } from '../definition.ts';
 import type { OptionValues } from '../option-values.ts';
 import type { Ports } from '../ports.ts';
 import type { NodePlacement, Target } from '../target.ts';
-import { notApplied, portsMax, refuseOtherSystem } from './as-processes.ts';
+import { notApplied, outdatedBuilds, portsMax, refuseOtherSystem } from './as-processes.ts';
 import { filesOf } from './files.ts';
 import { startInComposeFile, startInDockerfile, variablesOfPort } from './from-dockerfile.ts';
 import { withMountedFiles } from './images/image.ts';
@@ -160,6 +160,7 @@ export function partsOf(project: Project, options: ComposeOptions): Parts {
         }),
       ),
       reasonsForContainers: () => reasonsForContainers(servicesWith(values)),
+      outdatedBuilds: () => outdatedBuilds(servicesWith(values)),
       checkAsProcesses() {
         refuseOtherSystem(servicesWith(values));
         return notApplied(servicesWith(values));

@@ -18,6 +18,8 @@ export interface Obstacle {
   readonly why: string;
   /** What to do outside the target. */
   readonly remedy?: string | undefined;
+  /** The shell command for that, if only a build is missing. */
+  readonly build?: string | undefined;
   /** The entry of `commands` that would start it. `…` is for the user to fill in. */
   readonly command?: string;
   /** It is somebody else's image, and no service depends on it, as with a dashboard. */
@@ -90,7 +92,8 @@ function obstacleOf(service: Service): Omit<Obstacle, 'service'> | undefined {
   const server = serverOf(service)?.program;
   if (server === undefined) {
     const inDockerfile = startInDockerfile(service);
-    if (inDockerfile !== undefined && why !== undefined) return { why, remedy: inDockerfile.remedy, command };
+    if (inDockerfile !== undefined && why !== undefined)
+      return { why, remedy: inDockerfile.remedy, build: inDockerfile.build, command };
     const start = inDockerfile ?? { ...service, ...startInComposeFile(service) };
     const [program = ''] = usualCommandOf(service)?.split(' ') ?? start.command;
     const toBuild = program.startsWith('/') ? undefined : 'build it here';
