@@ -64,6 +64,20 @@ describe('a service', () => {
     expect(texts()).toEqual([]);
   });
 
+  it('starts beside the services that it does not depend on', async () => {
+    const meets = (own: string, other: string): Given => ({
+      script: `touch ${own}; until [ -e ${other} ]; do sleep 0.05; done; echo ${own} >> order; echo up; ${stays}`,
+      sign: /up/,
+    });
+    const { healthy, read } = await open({
+      api: meets('api', 'billing'),
+      gateway: { ...meets('gateway', 'gateway'), dependsOn: new Map([['api', 'service_started']]) },
+      billing: meets('billing', 'api'),
+    });
+    await healthy();
+    expect(read('order')).toMatch(/api.*gateway/s);
+  });
+
   it.each([
     ['migrate', 'exit 3', 'migrate exited with 3'],
     ['api', 'exit 0', 'api exited with 0'],

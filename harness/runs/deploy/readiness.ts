@@ -5,6 +5,7 @@ import { withDeadline } from '../../../core/util/deadline.ts';
 import { httpUrl } from '../../../core/util/http-url.ts';
 import type { NodeStatus } from '../../../drivers/index.ts';
 import { type HealthCheck, isReady, type TargetNode } from '../../system/index.ts';
+import { watchBusyStart } from './busy-start.ts';
 import { watchClosedPorts } from './closed-ports.ts';
 import { listenersOf, openPortOf } from './listeners.ts';
 import { collectLog, watchLog } from './logs.ts';
@@ -30,6 +31,7 @@ interface Progress {
   hasPassedCheck?: boolean;
   runsSinceMs?: number;
   connectedAtMs?: number;
+  isStarting?: () => Promise<boolean>;
 }
 
 export function createReadiness(
@@ -150,8 +152,10 @@ export function createReadiness(
     if (servers.has(name)) return 'its port is closed';
     const [progress, nowMs] = [progressOf(name), options.now() / 1e6];
     if (status.state === 'running') progress.runsSinceMs ??= nowMs;
-    const isExpected = nowMs - (progress.runsSinceMs ?? nowMs) < Math.min(expectedMs, options.healthyMs / 2);
-    if (ends.isBeforeLoad && isExpected) return `it doesn't listen on port ${new URL(urls.get(name) ?? '').port || 80}`;
+    const isEarly = nowMs - (progress.runsSinceMs ?? nowMs) < Math.min(expectedMs, options.healthyMs / 2);
+    progress.isStarting ??= watchBusyStart(options, name);
+    if (ends.isBeforeLoad && ((await progress.isStarting()) || isEarly))
+      return `it doesn't listen on port ${new URL(urls.get(name) ?? '').port || 80}`;
     // `refuseUnlistedPort` then names the port.
     if (ends.isBeforeLoad && role === target.clientRole && listenersOf(options, name).length > 0) return undefined;
     return byWaiting(name, status, 'up' in driver ? Number.POSITIVE_INFINITY : withoutSignMs);

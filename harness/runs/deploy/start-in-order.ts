@@ -4,13 +4,13 @@ import { once } from 'node:events';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import type { NodeSpec, RunDriver } from '../../../drivers/index.ts';
 import type { DeploymentOptions, ServiceLife, StartCommand, Target, TargetNode } from '../../system/index.ts';
-import { FailedStart } from '../../system/index.ts';
+import { FailedStart, isStoreRole } from '../../system/index.ts';
 import { startInWaves } from './added-replicas.ts';
 import { missingServerOf } from './diagnosis.ts';
 import { errorInLog } from './logs.ts';
 import { nextStepFor } from './next-step.ts';
 import type { DeployOptions } from './options.ts';
-import type { AwaitReady } from './site.ts';
+import type { AwaitReady, Stage } from './site.ts';
 
 export interface Starting {
   readonly target: Target;
@@ -27,7 +27,7 @@ export type SpecOf = (
   command: (placement: Parameters<Target['start']>[1]) => StartCommand | undefined,
 ) => NodeSpec | undefined;
 
-/** All nodes at once; or one role after the other, if the target prepares its nodes. */
+/** All nodes at once; or each role after those that it waits for, if the target prepares its nodes. */
 export async function startInOrder(
   options: Starting & DeployOptions,
   nodes: readonly TargetNode[],
@@ -51,16 +51,42 @@ export async function startInOrder(
     );
   }
   const waiting = nodes.filter(({ name }) => !isStarted(name));
-  let previous: readonly TargetNode[] = [];
+  const begun: { readonly role: string; readonly nodes: readonly TargetNode[]; readonly done: Promise<void> }[] = [];
+  // Services that wait for the same nodes share the probes, and the notes on that wait.
+  const waits = new Map<string, Promise<void>>();
+  const until = (some: readonly TargetNode[], stage: Stage): Promise<void> => {
+    const key = `${stage} ${some.map(({ name }) => name)}`;
+    const wait = waits.get(key) ?? awaitReady(some, stage);
+    waits.set(key, wait);
+    return wait;
+  };
+  const startRole = async (role: string, ofRole: readonly TargetNode[]): Promise<void> => {
+    const earlier = begun.filter((one) => waitsFor(role, one.role, options));
+    await allEnded(earlier.map((one) => one.done.then(() => until(one.nodes, 'started'))));
+    await until(neededBy(ofRole, nodes, options), 'ready');
+    await startAll(ofRole, (node) => startNode(node, options, specOf));
+  };
   await startInWaves(options, waiting, awaitReady, async (wave) => {
-    for (const role of new Set(wave.map((node) => node.role))) {
-      const ofRole = wave.filter((node) => node.role === role);
-      await awaitReady(previous, 'started');
-      await awaitReady(neededBy(ofRole, nodes, options));
-      await startAll(ofRole, (node) => startNode(node, options, specOf));
-      previous = ofRole;
-    }
+    for (const [role, ofRole] of Map.groupBy(wave, (node) => node.role))
+      begun.push({ role, nodes: ofRole, done: startRole(role, ofRole) });
+    await allEnded(begun.map(({ done }) => done));
   });
+}
+
+/**
+ * Only a compose file says what its services need. They wait for stores in any case, because a fresh one is slower to
+ * start than the one that the team knows.
+ */
+function waitsFor(role: string, earlier: string, { target, lives }: Starting): boolean {
+  const life = lives.get(role);
+  if (life === undefined || target.project?.application?.roles.includes(role)) return true;
+  return life.dependsOn.has(earlier) || (isStoreRole(target, earlier) && !isStoreRole(target, role));
+}
+
+/** Rejects with the first error, but only once all have ended. */
+async function allEnded(all: readonly Promise<void>[]): Promise<void> {
+  await Promise.allSettled(all);
+  await Promise.all(all);
 }
 
 /** Those of `among` that must be healthy or have ended before `nodes` start. */
