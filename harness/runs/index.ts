@@ -7,6 +7,7 @@ export { openClient, runOnce } from './clients/client.ts';
 export { type Contact, watchFirstContact } from './deploy/first-contact.ts';
 export { type Deployment, deploy } from './deploy/index.ts';
 export { collectLog, followLog, lastLogLines } from './deploy/logs.ts';
+export { overtimeFactor } from './deploy/overtime.ts';
 export { withTwinsAsReplicas } from './deploy/twins.ts';
 export { exercise, stopCopy, tearDown, type Use } from './exercise.ts';
 export { type AimedFaults, type ArmedFault, openAimedFaults } from './faults/aimed-faults.ts';

@@ -11,7 +11,7 @@ import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isInside } from '../../../drivers/networks/enter.ts';
 import { exitCodes, type ResolvedConfig, UsageError } from '../../config/index.ts';
-import { runFiles, runLimits, writeBeginning } from '../../runs/index.ts';
+import { overtimeFactor, runFiles, runLimits, writeBeginning } from '../../runs/index.ts';
 import {
   type FirstLane,
   journalIn,
@@ -155,7 +155,9 @@ class Lanes implements OtherLanes {
 
   async #growWhileFitting(room: Room): Promise<void> {
     const { signal } = this.#joining;
-    const readyWithinMs = this.#first.prepared.target.readyWithinMs ?? runLimits.healthyMs;
+    const { target, awaitsSilent } = this.#first.prepared;
+    // A node that is still busy with its start gets more time then.
+    const readyWithinMs = (target.readyWithinMs ?? runLimits.healthyMs) * (awaitsSilent ? overtimeFactor : 1);
     let checked: Work | undefined;
     room.watch();
     while (!signal.aborted) {

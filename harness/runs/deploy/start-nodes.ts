@@ -22,6 +22,7 @@ import type { DeployOptions } from './options.ts';
 import { openPeers, type Peers, resolvesOutsideNames } from './peers.ts';
 import { startAroundPreparation } from './prepare-stores.ts';
 import { publishAtIpv6, publishPorts } from './published-ports.ts';
+import { withQuickJvm } from './quick-jvm.ts';
 import { watchSiblingPorts } from './sibling-ports.ts';
 import type { Site } from './site.ts';
 import { deployStandIns, outsideOf } from './stand-ins.ts';
@@ -98,7 +99,7 @@ export async function prepareNodes(options: StartOptions, nodes: readonly Target
     Object.values(target.standIns ?? {}).some(({ dialect }) => dialect?.provider === 'stripe');
   const inPython = hasStripe ? trustInPython(path.resolve(options.runDirectory, 'python')) : undefined;
   const trusted = servesHttps ? trustingStandIns(asGiven, sharedCa, outside, inPython) : asGiven;
-  const specOf = withHooks(trusted, options, nodes);
+  const specOf = withQuickJvm(withHooks(trusted, options, nodes), options);
   if (!servesHttps) refuseUncalledStandIns(options, nodes, specOf);
   const giveCertificate = async (node: TargetNode): Promise<void> => {
     if (certificate === undefined || !installs) return;
