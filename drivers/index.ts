@@ -38,6 +38,7 @@ export { isInside, type Obstacle } from './networks/enter.ts';
 export { hostNames, hostnameOf, hostsFileOf } from './networks/host-names.ts';
 export { listenOutside } from './networks/outer-ports.ts';
 export { runTool } from './networks/tools.ts';
+export { lowerPriority } from './priority.ts';
 export { runIdVariable, systemProcessTable } from './process-table.ts';
 export { type RecoveredProcess, type Recovery, recoverAll } from './recover.ts';
 export { filesOfRuns } from './run-entries.ts';

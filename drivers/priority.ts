@@ -20,9 +20,9 @@ const retryAfterMs = 110;
 const attemptsMax = 50;
 
 /** Never rejects. It changes nothing if the process is gone or the system has no priorities. */
-export async function lowerPriority(pid: number): Promise<void> {
+export async function lowerPriority(pid: number, by = addedNiceness): Promise<void> {
   try {
-    os.setPriority(pid, Math.min(highestNiceness, os.getPriority() + addedNiceness));
+    os.setPriority(pid, Math.min(highestNiceness, os.getPriority() + by));
   } catch {
     return;
   }
@@ -30,7 +30,7 @@ export async function lowerPriority(pid: number): Promise<void> {
   // session, so the niceness of the session itself must be raised, too.
   const session = await readFile('/proc/self/autogroup', 'utf8').catch(() => undefined);
   if (session === undefined) return;
-  const niceness = String(Math.min(highestNiceness, sessionNiceness(session, os.getPriority()) + addedNiceness));
+  const niceness = String(Math.min(highestNiceness, sessionNiceness(session, os.getPriority()) + by));
   for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
     const errorCode = await writeFile(`/proc/${pid}/autogroup`, niceness).then(
       () => undefined,

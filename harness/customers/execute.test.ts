@@ -1,5 +1,5 @@
 import { mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { getPriority, tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { scriptWithCrlf } from './command/line-ends.ts';
@@ -36,4 +36,13 @@ it('finds CRLF in a script, but not in its data', () => {
   const [dos, unix] = [fileWith('dos', '#!/bin/sh\r\ntrue\r\n'), fileWith('unix', '#!/bin/sh\ntrue\n')];
   const commands = [[dos], ['sh', '-e', dos], [unix, dos], ['sh', unix, dos], ['node', dos]];
   expect(commands.map(scriptWithCrlf)).toEqual([dos, dos, undefined, undefined, undefined]);
+});
+
+it('gives each customer that comes while others wait a lower priority', async () => {
+  const [log, gate] = [fileWith('nice.log'), path.join(folder, 'gate')];
+  const waiting = [1, 2].map(() => run(`until [ -e ${gate} ]; do sleep 0.05; done; ps -o nice= -p $$`, log));
+  writeFileSync(gate, '');
+  const ended = [...(await Promise.all(waiting)), await run('sleep 0.05; ps -o nice= -p $$', log)];
+  const expected = [0, 1, 0].map((by) => Math.min(19, getPriority() + by));
+  expect(ended.map(({ lastLines }) => Number(lastLines[0]))).toEqual(expected);
 });

@@ -1,5 +1,6 @@
 /** Runs a user's program in a process group of its own. */
 import { spawn } from 'node:child_process';
+import { lowerPriority } from '../../drivers/index.ts';
 import { logMebibytesMax, Output } from './output.ts';
 
 export interface Execution {
@@ -29,6 +30,12 @@ export interface Executed {
 const pollMs = 100;
 /** For a browser to remove its profile. */
 const graceMs = 1500;
+/**
+ * Customers that wait poll, and a script starts several programs for each poll. Dozens of them would starve the system
+ * for which they wait, so each has a lower priority than the one before it, down to this niceness.
+ */
+const nicenessMax = 15;
+let running = 0;
 
 /** Nothing of its process group is left when this resolves. */
 export function execute(
@@ -38,6 +45,8 @@ export function execute(
   const output = new Output(log);
   const env = { ...process.env, ...variables };
   const child = spawn(program, args, { stdio: ['ignore', output.descriptor, output.descriptor], detached: true, env });
+  if (running > 0 && child.pid !== undefined) void lowerPriority(child.pid, Math.min(running, nicenessMax));
+  running += 1;
   const send = (name: NodeJS.Signals): void => {
     try {
       if (child.pid !== undefined) process.kill(-child.pid, name);
@@ -77,6 +86,7 @@ export function execute(
       else end(String(code ?? killedBy), `ended with ${code ?? killedBy}`);
     });
   }).finally(() => {
+    running -= 1;
     clearInterval(timer);
     signal.removeEventListener('abort', kill);
     kill();
