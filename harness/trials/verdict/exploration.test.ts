@@ -74,3 +74,12 @@ it.each([
   });
   expect(explorationOf([...laneWith({ isRequired: true }), ...entries]).trials[0]?.suspects).toEqual(expected);
 });
+
+it('asks nothing about a late change of what another lane has shown to be bookkeeping', () => {
+  const late = { is: 'late', change: 'lease changed token=+1', table: 'lease', name: 'lease.token' };
+  const lane = [...laneWith({ isRequired: true }), late, { is: 'checked', check: { is: 'horizon' } }] as Log;
+  const asked = (...names: string[]) =>
+    explorationOf([...lane, ...laneWith({ isRequired: true }), { is: 'bookkeeping', atMs: 0, names }, joined])
+      .questions;
+  expect([asked('lease.owner'), asked('lease.token')]).toMatchObject([[{ name: 'lease.token' }], []]);
+});

@@ -53,7 +53,10 @@ export function explorationOf(log: Log): Exploration {
   const joined = entriesOf(log, 'joined').at(-1);
   const trials = lanes.flatMap((lane, at) => (states[at] ?? []).flatMap((one) => asStored(one, lane, isInvalid)));
   const stored = joined === undefined ? trials : joinedTrials(trials, joined);
-  const remarks = [...log, ...late.flatMap((one) => one.remarks)];
+  // A takeover may come by itself, before any trial has shown which columns hold its token.
+  const bookkeeping = entriesOf(log, 'bookkeeping').flatMap(({ names }) => names);
+  const lateRemarks = late.flatMap((one) => one.remarks);
+  const remarks = [...log, ...lateRemarks.filter((one) => one.is !== 'question' || !bookkeeping.includes(one.name))];
   const textsOf = (kind: 'doubt' | 'notice'): readonly string[] =>
     remarks.flatMap((one) => (one.is === kind ? one.text : []));
   const untriedRaces = states.flat().filter((one) => wasApart(one) && one.trial.isRequired);
