@@ -44,6 +44,8 @@ const renaming =
 const harmsIn = ({ endings }: Explored): readonly string[] =>
   [...new Set(endings.flatMap((one) => (breaksPromise(one) ? one.kind : (one.excuses?.[0]?.kind ?? []))))].sort();
 
+const sureHarmsIn = ({ endings }: Explored): string[] => endings.filter(breaksPromise).map(({ kind }) => kind);
+
 it('renaming a route, a table or a column changes no harm, except by an excuse or until a question is answered', async () => {
   const everAsked = new Set<string>();
   const keepsItsHarm = fc.property(shops, names, async (shop, { route, ...others }) => {
@@ -58,7 +60,9 @@ it('renaming a route, a table or a column changes no harm, except by an excuse o
     for (const name of asked) everAsked.add(name);
     if (before.verdict !== 'valid') expect(after.verdict, after.summary).not.toBe('valid');
     const answered = asked.length === 0 ? after : await exploreRenamed(asked);
-    expect(harmsIn(answered)).toEqual(harmsIn(before));
+    // Among several breaches that are all in doubt, the roles choose which one names the review.
+    expect(harmsIn(answered)).toEqual(expect.arrayContaining(sureHarmsIn(before)));
+    expect(harmsIn(before)).toEqual(expect.arrayContaining(sureHarmsIn(answered)));
   });
   const plain = { route: '/checkout', invoices: 'bills', left: 'level' } as const;
   await fc.assert(keepsItsHarm, {
