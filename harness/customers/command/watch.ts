@@ -73,14 +73,20 @@ export class Watch {
   take(request: RequestView): Promise<void> | undefined {
     if (!this.owns(request)) return undefined;
     this.views.push(request);
+    this.#keepResponseTo(request);
+    if (this.#hold === undefined || isPageData(request)) return undefined;
+    return this.timed(this.#hold(request.name ?? '', [...this.views]));
+  }
+
+  #keepResponseTo(request: RequestView): void {
     const { receivedAt, readResponse } = request;
-    request.readResponse = (bytes) => {
+    const value = (bytes: Buffer): void => {
       readResponse?.(bytes);
       const text = this.#responses.get(receivedAt) ?? '';
       this.#responses.set(receivedAt, text + bytes.toString('utf8', 0, Math.max(0, responseBytesMax - text.length)));
     };
-    if (this.#hold === undefined || isPageData(request)) return undefined;
-    return this.timed(this.#hold(request.name ?? '', [...this.views]));
+    // The views of a baseline are serialized for the other lanes, which a function among their fields would prevent.
+    Object.defineProperty(request, 'readResponse', { value, writable: true, enumerable: false });
   }
 
   /** Not masked. Empty if it is no text. */
