@@ -30,6 +30,8 @@ export interface SeenSeam extends Seam {
   poll?: FruitfulPoll;
   /** See `writesAfterAnswers`. */
   readonly isAfterAnswer?: true;
+  /** Its node was serving a request that has nothing to do with it. See `overlapsByChance`. */
+  readonly isBesideRequest?: true;
   /** It is the customer's, and a provider takes money meanwhile. */
   readonly pays?: true;
   /** The project's files that its stack passes. Absent: no stack was seen. */

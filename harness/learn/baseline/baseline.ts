@@ -28,6 +28,7 @@ import { Lateness } from './lateness.ts';
 import type { LearnedReads } from './reads.ts';
 import { recoverFrom } from './recovery.ts';
 import type { Repeats } from './repeats.ts';
+import { overlapsByChance } from './seam-context.ts';
 import { doubtTurns } from './turns.ts';
 import { toldIn, whyOdd } from './variation.ts';
 import type { Watched } from './watch.ts';
@@ -222,6 +223,7 @@ export function learnedFrom(
   const afterAnswers = new Set(
     [...plain.slice(-1), ...paced].flatMap((run) => writesAfterAnswers(run.seams)).map(seamName),
   );
+  const ofRuns = [...plain, ...paced].map((run) => run.seams);
   const alike = paced.filter(({ changes }) => !masks.differ([plain[0].changes, changes]));
   const steps = steadySteps([...plain, ...alike].map(({ visit }) => visit.steps));
   const states = [
@@ -244,6 +246,7 @@ export function learnedFrom(
     seams: seams
       .filter(isSteady)
       .map((seam): SeenSeam => (payments.includes(seamName(seam)) ? { ...seam, pays: true } : seam))
+      .map((seam): SeenSeam => (overlapsByChance(seam, seams, ofRuns) ? { ...seam, isBesideRequest: true } : seam))
       .map((seam) => withDoubt(afterAnswers.has(seamName(seam)) ? { ...seam, isAfterAnswer: true } : seam)),
     unsteady: seams.filter((seam) => !isSteady(seam)),
     ...(plain[0].ofDecline && { ofDecline: plain[0].ofDecline.map(seamName) }),

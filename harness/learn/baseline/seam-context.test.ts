@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { SeenSeam } from '../../plan/seams.ts';
-import { contextOf } from './seam-context.ts';
+import { contextOf, overlapsByChance } from './seam-context.ts';
 
 function seam(link: string, request: string, [atMs, respondedAt]: number[], more = {}, isPoll = false): SeenSeam {
   const [from, to] = link.split('>');
@@ -42,19 +42,20 @@ it('names no request if its caller was serving two', () => {
   expect(contextOf(seams[2] as SeenSeam, seams)).toEqual({});
 });
 
-it("takes a job's write for none of the poll that its node was serving, unless that GET writes", () => {
-  const seams = [
-    seam('api>db', 'UPDATE jobs (poll)', [0, 1], {}, true),
+it("takes a job's write for none of the request that its node was serving, if another run has them apart", () => {
+  const runWith = (atMs: number) => [
     seam('client>api', 'GET /orders/:id', [2, 5]),
-    seam('api>db', 'COMMIT', [3, 4], { effect: 'applied' }),
-    seam('client>api', 'GET /orders/:id #2', [6, 7]),
+    seam('api>db', 'COMMIT', [atMs, 9]),
   ];
-  const [, get, commit] = seams as [SeenSeam, SeenSeam, SeenSeam];
-  expect([get, commit].map((one) => contextOf(one, seams))).toEqual([{}, {}]);
-  expect([get, commit].map((one) => contextOf(one, seams, [get.name]))).toEqual([
-    { isWritingRead: true },
-    { during: 'while api serves GET /orders/:id' },
-  ]);
+  const own = runWith(3);
+  const commit = own[1] as SeenSeam;
+  expect([4, 7].map((atMs) => overlapsByChance(commit, own, [own, runWith(atMs), []]))).toEqual([false, true]);
+  expect(contextOf({ ...commit, isBesideRequest: true }, own)).toEqual({});
+});
+
+it('marks the GETs that write', () => {
+  const get = seam('client>api', 'GET /confirm', [2, 5]);
+  expect([contextOf(get, [get]), contextOf(get, [get], [get.name])]).toEqual([{}, { isWritingRead: true }]);
 });
 
 it.each([

@@ -1,10 +1,9 @@
 /** What tells a reader where in the code a seam is. `UPDATE customers #5` alone would make them count. */
 import { withoutCodes } from '../../../checkers/effects/index.ts';
 import type { Seam } from '../../../core/evidence/exploration.ts';
-import { isRead } from '../../../core/evidence/steps.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { clients } from '../../../nemesis/index.ts';
-import { bringsWork, type SeenSeam } from '../../plan/index.ts';
+import { type SeenSeam, seamsWhileServing } from '../../plan/index.ts';
 
 /** The proxies record no more of a statement. */
 const recordedLength = 200;
@@ -20,14 +19,28 @@ export function contextOf(
   all: readonly SeenSeam[],
   writingReads: readonly string[] = [],
 ): Pick<Seam, 'statement' | 'during' | 'isWritingRead'> {
-  const isGet = ({ from, name }: SeenSeam): boolean => from === clients && isRead(name);
-  const writes = (one: SeenSeam): boolean => isGet(one) && writingReads.includes(withoutCodes(one.name));
-  const isPoll = (one: SeenSeam): boolean =>
-    isGet(one) && !writes(one) && all.some((other) => other !== one && isGet(other) && other.name === one.name);
   return {
-    ...defined({ statement: statementOf(seam), during: workOf(seam, all, isPoll) }),
-    ...(writes(seam) && { isWritingRead: true }),
+    ...defined({ statement: statementOf(seam), during: workOf(seam, all) }),
+    ...(seam.from === clients && writingReads.includes(withoutCodes(seam.name)) && { isWritingRead: true }),
   };
+}
+
+/**
+ * A node that both serves and works may send a request of a job just while the customer polls. Another run shows that,
+ * because there the two don't meet. `all`: the seams of its own run.
+ */
+export function overlapsByChance(
+  seam: SeenSeam,
+  all: readonly SeenSeam[],
+  runs: readonly (readonly SeenSeam[])[],
+): boolean {
+  const isLike = (one: SeenSeam, other: SeenSeam): boolean =>
+    one.from === other.from && one.to === other.to && one.name === other.name;
+  const meetIn = (run: readonly SeenSeam[], call: SeenSeam): boolean =>
+    run.some((one) => isLike(one, call) && seamsWhileServing(one, run).some((served) => isLike(served, seam)));
+  return all
+    .filter((call) => seamsWhileServing(call, [seam]).length > 0)
+    .some((call) => runs.some((run) => run.some((one) => isLike(one, seam)) && !meetIn(run, call)));
 }
 
 /** Without its literals, which are those of a run without faults, and may be secret. */
@@ -42,18 +55,11 @@ export function statementOf({ record }: SeenSeam): string | undefined {
 }
 
 /** The only request that its caller was serving, or else the last thing that set it to work. */
-function workOf(
-  { from, record, atMs }: SeenSeam,
-  all: readonly SeenSeam[],
-  isPoll: (step: SeenSeam) => boolean,
-): string | undefined {
-  if (record === undefined) return undefined;
+function workOf({ from, record, atMs, isBesideRequest }: SeenSeam, all: readonly SeenSeam[]): string | undefined {
+  if (record === undefined || isBesideRequest) return undefined;
   const earlier = all.filter((one) => one.atMs < atMs);
   const served = earlier.filter((one) => one.record?.to === record.from && one.record.purpose !== 'delivery');
-  // A node that both serves and works may write for a job just while the customer asks for its result.
-  const mayBeOfJob = record.effect !== 'none' && all.some((one) => one.record?.from === record.from && bringsWork(one));
   const open = served.filter((one) => (one.record?.respondedAt ?? 0) > record.receivedAt);
-  if (mayBeOfJob && open.some(isPoll)) return undefined;
   if (open.length > 0) return open.length === 1 ? `while ${from} serves ${open[0]?.request}` : undefined;
   const isJob = (one: SeenSeam): boolean =>
     one.record?.from === record.from && ((one.isPoll && !one.isLock) || one.record.purpose === 'delivery');
