@@ -42,3 +42,19 @@ it.each([
   } as const;
   expect(successionIn({ sent, held, point, isAlone: false, until: 5e9 })?.how).toBe(how);
 });
+
+it.each([
+  ['this customer', 'ann', 'took over'],
+  ['the customer of an earlier trial', 'bob', undefined],
+])('alone, another node that claims and does the job of %s is judged by that', (_whose, customer, how) => {
+  const held = { ...sentBy('worker-1', pay, 2), customers: ['ann'] };
+  const paying = { ...sentBy('worker-2', pay, 4, true), customers: [customer] };
+  const applied = (one: Sent): Sent => ({
+    ...one,
+    record: { ...one.head, effect: 'applied', outcome: 'completed', status: 200 } as TrafficRecord,
+  });
+  const sent = [held, applied(sentBy('worker-2', claim, 3)), applied(paying)];
+  const job = { role: 'worker', requests: [claim, pay], durationMs: 10 };
+  const point = { job, request: pay, kind: 'write', place: '' } as const;
+  expect(successionIn({ sent, held, point, isAlone: true, until: 5e9 })?.how).toBe(how);
+});

@@ -71,10 +71,11 @@ export function successionIn(scene: Scene): Succession | undefined {
   const { sent, held, point, isAlone, until } = scene;
   if (scene.rival !== undefined) return { by: scene.rival, how: 'took over', isCertain: true };
   const customers = customersInHand(scene);
-  const others = sent.filter(
+  const meanwhile = sent.filter(
     ({ from, head, record }) =>
       from !== held.from && head.receivedAt < until && (record?.endedAt ?? until) > held.head.receivedAt,
   );
+  const others = isAlone ? withoutEarlierWork(meanwhile, customers, sent) : meanwhile;
   const done = others.filter((one) => isOfJob(one, point) && hasEffect(one) && hasEnded(one, until));
   /** The request with which these have covered every customer in hand. */
   const completing = (some: readonly Sent[]): Sent | undefined => {
@@ -103,6 +104,17 @@ export function successionIn(scene: Scene): Succession | undefined {
   const candidate =
     waiting.find((one) => !does(one, 'write') && namedBy(one).length === 0) ?? withSameValue(waiting, scene);
   return candidate && { by: candidate, how: 'blocked', isCertain: false };
+}
+
+/** A reaper may free a job that an earlier trial has left. Its claim names nobody, so only what follows tells. */
+function withoutEarlierWork(some: readonly Sent[], own: readonly string[], sent: readonly Sent[]): readonly Sent[] {
+  const isEarlier = ({ customers }: Sent): boolean =>
+    customers.length > 0 && !customers.some((one) => own.includes(one));
+  const last = own.length === 0 ? undefined : some.findLast(isEarlier);
+  if (last === undefined) return some;
+  const end = withItsTransaction(last, sent).at(-1) ?? last;
+  const isOwn = (one: Sent): boolean => customersOf(withItsTransaction(one, sent)).some((id) => own.includes(id));
+  return some.filter((one) => one.from !== last.from || one.head.receivedAt > end.head.receivedAt || isOwn(one));
 }
 
 const hasEnded = ({ record }: Sent, until: number): boolean => record !== undefined && record.endedAt <= until;
