@@ -69,6 +69,9 @@ export class GivingUp {
   #hasSkippedTime = false;
   /** The messages whose last delivery is over or under way. A worker that acknowledges one has dropped its work. */
   readonly #exhausted = new Set<string>();
+  /** The nodes whose last request was a poll that found something, and how many tries have followed such a poll. */
+  readonly #readers = new Set<string>();
+  #reads = 0;
   /** The customer's key, if the request has it. */
   #key: string | undefined;
 
@@ -97,7 +100,9 @@ export class GivingUp {
     const limitMs = Math.max(load?.reaperMs ?? defaults.budgetMs / 2, settler.horizonMs);
     const stop = plane.onTraffic((record) => {
       if (this.#isTry(record)) this.#key ??= record.journeys?.[0];
-      if (instance.roleOf(record.from) === this.#seam.from) this.#noteMessages(record);
+      if (instance.roleOf(record.from) !== this.#seam.from) return;
+      this.#noteMessages(record);
+      this.#noteRead(record);
     });
     try {
       for (; !signal.aborted; await clock.sleep(lookMs)) {
@@ -136,15 +141,25 @@ export class GivingUp {
 
   #noteTry(hits: number): void {
     const [last, atMs] = [this.#last, this.#nowMs];
-    const takes = this.#context.instance.seams.seen.filter((one) => one.from === this.#seam.from && bringsWork(one));
-    if (last.hits > 0 && (takes.length > last.takes || this.#isMadeDue)) {
+    const { seen } = this.#context.instance.seams;
+    const takes = this.#reads + seen.filter((one) => one.from === this.#seam.from && bringsWork(one)).length;
+    if (last.hits > 0 && (takes > last.takes || this.#isMadeDue)) {
       const { count = 0, hits: earlier = 0 } = this.#runs ?? {};
       this.#runs = { count: count + 1, hits: last.hits, hitsOfLast: last.hits - earlier };
     }
-    this.#last = { hits, atMs, pauseMs: last.hits > 0 ? atMs - last.atMs : 0, takes: takes.length };
+    this.#last = { hits, atMs, pauseMs: last.hits > 0 ? atMs - last.atMs : 0, takes };
     this.#hasSkippedTime ||= this.#isMadeDue;
     this.#isMadeDue = false;
     this.#awaitedMs = atMs;
+  }
+
+  /** A worker that locks its job, or only reads it, changes nothing when it takes it again. */
+  #noteRead(record: TrafficRecord): void {
+    const { background } = this.#context.instance.system.settler.activity;
+    const hadRead = this.#readers.delete(record.from);
+    if (this.#isTry(record)) this.#reads += Number(hadRead);
+    else if (record.effect === 'none' && background.periodOfFruitful(record) !== undefined)
+      this.#readers.add(record.from);
   }
 
   #noteMessages({ purpose, redelivery, messages = [] }: TrafficRecord): void {
