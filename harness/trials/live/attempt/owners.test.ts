@@ -1,6 +1,7 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { FaultRule, RequestView } from '../../../../core/contracts/links.ts';
 import type { TrafficRecord } from '../../../../core/evidence/index.ts';
+import { clients } from '../../../../nemesis/index.ts';
 import type { Instance, Learned } from '../../../learn/index.ts';
 import type { PlannedFailure, SeenSeam } from '../../../plan/index.ts';
 import { Owners } from './owners.ts';
@@ -59,6 +60,44 @@ it('follows an id that a response has returned, also if another customer is show
   const { owners, send } = tracking();
   for (const customer of [ann, bob]) send(customer).readResponse?.(Buffer.from(`[{"id":"${order}"}]`));
   expect(owners.of(send(`charge ${order}`))).toEqual([ann]);
+});
+
+describe('a serial id', () => {
+  const ofClient = { edge: { from: clients, to: 'api-1' }, protocol: 'http1' };
+  const ok = 'HTTP/1.1 202 \r\nTransfer-Encoding: chunked\r\n\r\n';
+  /** Each of these customers gets the response. Returns the owners of a later request without a key. */
+  function ownersAfter(response: readonly string[], path: string, customers = [ann as string], to = 'api-2') {
+    const { owners, send } = tracking();
+    for (const customer of customers) {
+      const request = send(customer, { ...ofClient, method: 'POST', path: '/orders' });
+      for (const part of response) request.readResponse?.(Buffer.from(part));
+    }
+    return owners.of(send('', { ...ofClient, edge: { from: clients, to }, method: 'GET', path }));
+  }
+
+  it.each([
+    [[`${ok}1f\r\n{"user":{"id":3},`, '"id":85}\r\n0\r\n\r\n'], '/orders/85?full'],
+    [[`${ok}{"data":{"id":"85"}}`], '/orders/85/lines'],
+    [['HTTP/1.1 201 \r\nLocation: http://shop.example/orders/85\r\n\r\n'], '/orders/85'],
+  ])('is followed in the path of what its customer has created: %j', (response, path) => {
+    expect(ownersAfter(response, path)).toEqual([ann]);
+  });
+
+  it.each([
+    [`${ok}{"id":85}`, '/carts/85'],
+    [`${ok}{"id":85}`, '/orders/851'],
+    [`${ok}{"user":{"id":85}}`, '/orders/85'],
+    [`${ok}[{"id":85}]`, '/orders/85'],
+    ['HTTP/1.1 409 \r\n\r\n{"id":85}', '/orders/85'],
+  ])('is not followed anywhere else: %j %s', (response, path) => {
+    expect(ownersAfter([response], path)).toEqual([]);
+  });
+
+  it('is not followed at another service, or if two customers have got it', () => {
+    const response = [`${ok}{"id":85}`];
+    expect(ownersAfter(response, '/orders/85', [ann], 'billing-1')).toEqual([]);
+    expect(ownersAfter(response, '/orders/85', [ann, bob])).toEqual([]);
+  });
 });
 
 it('follows no id that two customers send, such as a key of the API', () => {

@@ -12,6 +12,7 @@ import { clients } from '../../../../nemesis/index.ts';
 import type { Instance, Learned } from '../../../learn/index.ts';
 import { isDurable, type PlannedFailure } from '../../../plan/index.ts';
 import { requestName } from '../../../workloads/index.ts';
+import { createdBy, resourcesIn } from './created.ts';
 import { nameOf, Sightings, signatureOf, twinsOf } from './sightings.ts';
 
 interface Owned {
@@ -42,7 +43,7 @@ export class Owners {
   readonly #texts = new WeakMap<RequestView, string>();
   /** By the time of their arrival. */
   readonly #owned = new Map<number, Owned>();
-  /** By an id that the system has given. Empty: several customers have sent it. */
+  /** By an id or a path that the system has given. Empty: several customers have sent it. */
   readonly #followed = new Map<string, string>();
   /** By connection. */
   readonly #transactions = new Map<number | undefined, { readonly id: string; readonly owners: readonly string[] }>();
@@ -106,11 +107,15 @@ export class Owners {
     if (request.purpose === 'setup') return;
     const text = [request.path, ...Object.values(request.headers), this.#texts.get(request)].join(' ');
     const [keys, ids] = [text.match(this.#anyKey), text.match(anyId) ?? []];
-    const owners = this.#withTransaction(request, keys ?? ids.flatMap((id) => this.#followed.get(id) || []));
+    const paths =
+      request.protocol === 'http1' ? resourcesIn(request.path).map((one) => this.#atCallee(request, one)) : [];
+    const followed = [...ids, ...paths].flatMap((id) => this.#followed.get(id) || []);
+    const owners = this.#withTransaction(request, keys ?? followed);
     if (owners.length === 0 && this.#instance.system.settler.activity.background.mayInclude(request)) return;
     const [owner = '', other] = owners;
     if (request.edge.from === clients && owner !== '' && !this.#arrivals.includes(owner)) this.#arrivals.push(owner);
-    if (owner !== '' && other === undefined) this.#follow(request, owner, ids);
+    if (owner !== '' && other === undefined)
+      this.#follow(request, owner, [...ids, ...paths.filter((one) => this.#followed.has(one))]);
     const signature = `${this.#nameOf(request.edge, request)}\n${request.shape}`;
     const count = (this.sightings.data.counts.get(`${owner} ${signature}`) ?? 0) + 1;
     const sent = this.sightings.data.sent.get(signature) ?? { owners: new Set(), mostOften: 0 };
@@ -124,15 +129,24 @@ export class Owners {
 
   /** A response may list what others have ordered, so only a request shows that customers share an id. */
   #follow(request: RequestView, owner: string, sent: readonly string[]): void {
-    for (const id of sent) this.#followed.set(id, (this.#followed.get(id) ?? owner) === owner ? owner : '');
-    let leftBytes = searchedBytes;
+    const claim = (id: string): void =>
+      void this.#followed.set(id, (this.#followed.get(id) ?? owner) === owner ? owner : '');
+    for (const id of sent) claim(id);
+    const mayCreate = request.edge.from === clients && request.method === 'POST';
+    let response = '';
     const { readResponse } = request;
     request.readResponse = (bytes) => {
       readResponse?.(bytes);
-      const returned = bytes.toString('latin1', 0, Math.max(0, leftBytes)).match(anyId) ?? [];
-      leftBytes -= bytes.length;
-      for (const id of returned) if (!this.#followed.has(id)) this.#followed.set(id, owner);
+      const part = bytes.toString('latin1', 0, searchedBytes - response.length);
+      response += part;
+      for (const id of part.match(anyId) ?? []) if (!this.#followed.has(id)) this.#followed.set(id, owner);
+      const created = mayCreate && part !== '' ? createdBy(request.path, response) : undefined;
+      if (created !== undefined) claim(this.#atCallee(request, created));
     };
+  }
+
+  #atCallee({ edge }: RequestView, path: string): string {
+    return `${this.#instance.roleOf(edge.to)} ${path}`;
   }
 
   #end(record: TrafficRecord): void {

@@ -1,0 +1,32 @@
+/**
+ * A serial number could be anybody's, and so names no customer. But a path does: once `POST /orders` has told a
+ * customer the id 85, requests to `/orders/85` of that service are about that customer's order.
+ */
+
+/** An id at a deeper level may be that of another table, whose numbers run almost in step. */
+function idIn(body: string): unknown {
+  try {
+    const { id, data } = JSON.parse(body.slice(body.indexOf('{'), body.lastIndexOf('}') + 1));
+    return id ?? data?.id;
+  } catch {
+    // The rest of it may still come.
+    return undefined;
+  }
+}
+
+const withoutQuery = (path: string): string => path.replace(/\/?(?:\?.*)?$/s, '');
+
+/** The path of what a POST to `path` has created. `response`: of HTTP/1, as far as it has come. */
+export function createdBy(path: string, response: string): string | undefined {
+  const [, head = '', body = ''] = /^(HTTP\/1\.\d 2.*?\r\n)\r\n(.*)$/s.exec(response) ?? [];
+  const collection = withoutQuery(path);
+  const [, parent, serial] = /^location: *(?:https?:\/\/[^/]+)?(\S*)\/(\d+)\/?\r$/im.exec(head) ?? [];
+  const id = parent === collection ? serial : /^(?:[\da-f]+\r\n)?\s*\{/i.test(body) ? idIn(body) : undefined;
+  return /^\d+$/.test(String(id)) ? `${collection}/${id}` : undefined;
+}
+
+/** Such as `/orders/85` for `/orders/85/pay`. */
+export function resourcesIn(path: string): readonly string[] {
+  const plain = withoutQuery(path);
+  return [...plain.matchAll(/\/\d+(?=\/|$)/g)].map(({ index, 0: serial }) => plain.slice(0, index) + serial);
+}
