@@ -48,6 +48,30 @@ describe('the points of a pause', () => {
     expect(pointsOf(...served)).toEqual([]);
   });
 
+  it('are none in the transaction of a request, although a job begins meanwhile', () => {
+    const order = (id: string, endedAt: number, ...meanwhile: readonly Line[]): readonly Line[] => [
+      ['POST /orders', { from: 'client', to: 'app', protocol: 'http1', endedAt }],
+      ...meanwhile,
+      ['INSERT orders', { effect: 'pending', transaction: id }],
+      ['COMMIT', { transaction: id }],
+    ];
+    const lines = [...order('1', 2.5e9), ...order('2', 7.5e9, claim, ['INSERT payouts'])];
+    expect(pointsOf(...lines)).toEqual(['write INSERT payouts']);
+  });
+
+  it('stay with the job that has begun their transaction, although another begins meanwhile', () => {
+    const lines: readonly Line[] = [
+      ['SELECT outbox', { effect: 'none', transaction: '1', path: 'select * from outbox for update skip locked' }],
+      ['DELETE outbox', { effect: 'pending', transaction: '1' }],
+      claim,
+      ['COMMIT', { transaction: '1' }],
+      ['INSERT payouts'],
+    ];
+    const points = pausePointsIn(seamsOf(lines), (role) => role === 'app');
+    const { job } = points.find(({ request }) => request.name === 'INSERT payouts') ?? {};
+    expect(job?.requests.map(({ name }) => name)).toEqual(['UPDATE jobs', 'INSERT payouts']);
+  });
+
   it('begin between the check and the write, and end with the books of the queue', () => {
     expect(pointsOf(...served, ...job)).toEqual([
       'write INSERT payouts',

@@ -42,7 +42,8 @@ export function pausePointsIn(
 ): readonly RankedPoint[] {
   const all = seams.flatMap(stepsOf).sort((a, b) => a.record.endedAt - b.record.endedAt);
   const inner = all.filter(({ seam }) => isService(seam.from));
-  const serving = inner.filter((step) => isServing(step, all));
+  const surely = inner.filter((step) => isServing(step, all));
+  const serving = [...surely, ...inner.filter((step) => !surely.includes(step) && repeatsServing(step, surely, all))];
   const background = inner
     .filter((step) => !serving.includes(step) && !isHeartbeat(step, inner))
     .map((step) => ({ ...step, isShared: serving.some((other) => isAlike(step, other)) }));
@@ -82,6 +83,29 @@ function actionOf({ purpose, effect, transaction, name = '', path }: TrafficReco
 const isAlike = (a: Step, b: Step): boolean =>
   a.seam.from === b.seam.from && a.to === b.to && a.name === b.name && a.shape === b.shape;
 
+const isDuring = (record: TrafficRecord, request: TrafficRecord): boolean =>
+  request.to === record.from && request.receivedAt <= record.receivedAt && record.endedAt <= request.endedAt;
+
+/**
+ * A job may begin by chance while its node serves a request. That request's transaction is then known by its twin: an
+ * earlier or later request of the same name has had the same statements, and this one has no others like them.
+ */
+function repeatsServing(step: Step, serving: readonly Step[], all: readonly Step[]): boolean {
+  if (step.record.transaction === undefined) return false;
+  const ofNode = (one: Step): readonly Step[] => all.filter(({ record }) => record.from === one.record.from);
+  const unit = unitOf(step, ofNode(step));
+  const isTwin = (other: readonly Step[]): boolean =>
+    other.length === unit.length && other.every((one, at) => serving.includes(one) && isAlike(one, unit[at] as Step));
+  const twins = serving.filter((one) => isAlike(one, step) && isTwin(unitOf(one, ofNode(one))));
+  const hasTwin = ({ record: request }: Step): boolean => twins.some(({ record }) => isDuring(record, request));
+  return all.some(
+    (request) =>
+      unit.every(({ record }) => isDuring(record, request.record)) &&
+      !hasTwin(request) &&
+      all.some((other) => isAlike(other, request) && hasTwin(other)),
+  );
+}
+
 /**
  * A node that both serves and works may get a job while a request is open, such as a customer's wait for the result.
  */
@@ -92,8 +116,7 @@ function isServing({ record }: Step, all: readonly Step[]): boolean {
       does === 'start' && one.from === record.from && (one === record || one.endedAt <= record.receivedAt),
   );
   return all.some(({ record: request, does }) => {
-    if (request.to !== record.from || request.receivedAt > record.receivedAt || request.endedAt < record.endedAt)
-      return false;
+    if (!isDuring(record, request)) return false;
     if (start === undefined) return true;
     const isOwnPoll =
       start.record.receivedAt > request.receivedAt &&
@@ -124,7 +147,10 @@ function cutIntoJobs(ofNode: readonly Step[]): readonly (readonly Step[])[] {
   const jobs: Step[][] = [[]];
   for (const step of ofNode) {
     if (step.does === 'start' && jobs.at(-1)?.some(({ does }) => does === 'write')) jobs.push([]);
-    jobs.at(-1)?.push(step);
+    // A node may run two jobs at once, and the rest of a transaction belongs to the one that has begun it.
+    const begun =
+      step.does === 'start' ? undefined : jobs.findLast((steps) => unitOf(step, steps).some((one) => one !== step));
+    (begun ?? jobs.at(-1))?.push(step);
   }
   // Before its start, as at the BEGIN of its claim, a node has no work in hand.
   return jobs.map((steps) => {
