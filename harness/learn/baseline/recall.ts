@@ -4,6 +4,8 @@
  * since a changed `catch` block leaves all of that as it was.
  */
 import { minus, type ReadBack } from '../../../checkers/effects/index.ts';
+import { isRead } from '../../../core/evidence/steps.ts';
+import { clients } from '../../../nemesis/index.ts';
 import type { Visit } from '../../customers/index.ts';
 import { type SeenSeam, seamName } from '../../plan/index.ts';
 import type { LineFinder } from '../lines/index.ts';
@@ -109,10 +111,29 @@ const textsOf = (seam: SeenSeam): readonly string[] => [
   `${seamName({ ...seam, request: seam.name })}\n${seam.view?.shape ?? ''}`,
 ];
 
-function goneFrom(seams: readonly SeenSeam[], lesson: Lesson): SeenSeam | undefined {
-  const seen = new Set(seams.flatMap(textsOf));
-  return lesson.learned.seams.find((seam) => !textsOf(seam).every((text) => seen.has(text)));
+const readsIn = (seams: readonly SeenSeam[]): number =>
+  seams.filter(({ from, name }) => from === clients && isRead(name)).length;
+
+/**
+ * Those of `some` that `others` lack. A customer who waits for its order polls more often on a busy copy, so then the
+ * number of reads says nothing. The steps have shown that its further reads are only polls.
+ */
+export function lackingIn(
+  others: readonly SeenSeam[],
+  some: readonly SeenSeam[],
+  texts = textsOf,
+): readonly SeenSeam[] {
+  const known = new Set(others.flatMap(textsOf));
+  const hasMorePolls = readsIn(some) > readsIn(others);
+  const isOfPoll = (seam: SeenSeam): boolean =>
+    hasMorePolls &&
+    (seam.record?.effect === 'none' || (seam.from === clients && isRead(seam.name))) &&
+    known.has(textsOf(seam)[1] ?? '');
+  return some.filter((seam) => !texts(seam).every((text) => known.has(text)) && !isOfPoll(seam));
 }
+
+const goneFrom = (seams: readonly SeenSeam[], { learned }: Lesson): SeenSeam | undefined =>
+  lackingIn(seams, learned.seams)[0];
 
 /** Completes a sentence about the journey. */
 function differenceOf({ masks }: LearningContext, lesson: Lesson, run: CleanRun): string | undefined {
@@ -123,8 +144,7 @@ function differenceOf({ masks }: LearningContext, lesson: Lesson, run: CleanRun)
   if (failedExit?.name !== learned.failedExit?.name) return 'ends with another code';
   const gone = goneFrom(run.seams, lesson);
   if (gone !== undefined) return `no longer sends ${seamName(gone)} as it did`;
-  const known = new Set([...learned.seams, ...learned.unsteady].map(seamName));
-  const added = run.seams.find((seam) => !known.has(seamName(seam)));
+  const [added] = lackingIn([...learned.seams, ...learned.unsteady], run.seams, (seam) => [seamName(seam)]);
   if (added !== undefined) return `now sends ${seamName(added)}`;
   const [effects, usual] = [masks.effectsOf(run.changes), learned.states.at(-1) ?? []];
   const [other] = [...minus(effects, [...usual, ...(learned.repeats?.usual ?? [])]), ...minus(usual, effects)];
