@@ -34,9 +34,9 @@ it.each<[Place, string]>([
   expect(next?.trial.failures[0]?.failure).toBe(failure);
 });
 
-const orderIn = (lane: number, all: readonly Planned[]): readonly number[] => {
+const orderIn = (lane: number, all: readonly Planned[], pace?: Place['pace']): readonly number[] => {
   const fresh: Log = [...log.slice(0, 1), { is: 'planned', atMs: 0, trials: all }];
-  return inTurn(fresh, trialsIn(fresh), { lane, hasCompany: false }).map(({ trial }) =>
+  return inTurn(fresh, trialsIn(fresh), { lane, hasCompany: false, ...(pace && { pace }) }).map(({ trial }) =>
     all.findIndex((one) => one.trial.name === trial.name),
   );
 };
@@ -56,3 +56,14 @@ it('leaves the pauses with a second node to the end, except in a late lane', () 
     [2, 0, 1],
   ]);
 });
+
+it.each([
+  [20_000, 1],
+  [60_000, 0],
+])(
+  'begins the pauses with a second node before they would outlast the other lanes: starts of %i ms',
+  (startMs, first) => {
+    const twin = { ...planned('pause-leader', 'a', 'pause', 50_000), secondNode: 'worker' };
+    expect(orderIn(2, [twin, planned('lost-response', 'a', 'loss', 300_000)], { lanes: 3, startMs })[0]).toBe(first);
+  },
+);

@@ -12,6 +12,8 @@ export interface Place {
   readonly hasCompany: boolean;
   /** Of the first lane: there has been a third. */
   readonly hasThird?: boolean;
+  /** How many lanes there are, as far as this one knows, and how long a copy of the system takes to start. */
+  readonly pace?: { readonly lanes: number; readonly startMs: number };
   /** Another lane has begun this storm. The first lane makes it too, unless it has passed there by then. */
   isScreened?(trial: string): boolean;
 }
@@ -73,6 +75,19 @@ function preferenceOf(log: Log, trials: readonly TrialState[], { lane, hasCompan
   return ['storm', ...(orders[(lane - 2 - withStorms.length) % orders.length] ?? [])];
 }
 
+/** The trials with a second node stay in one lane. Would they outlast all other work, unless they begin now? */
+function isTimeForSecondNode(log: Log, trials: readonly TrialState[], { lane, pace }: Place): boolean {
+  // Quick starts make them short enough for the end.
+  if (lane === 1 || pace === undefined || 2 * pace.startMs < horizonMsIn(log)) return false;
+  const left = trials.filter(({ nextTry }) => nextTry !== undefined);
+  if (left.every(({ secondNode }) => secondNode === undefined)) return false;
+  if (trials.some(({ secondNode, tries }) => secondNode !== undefined && tries.length > 0)) return true;
+  const msOf = (hasSecond: boolean): number =>
+    sum(left.flatMap(({ secondNode, expectedMs = 0 }) => ((secondNode !== undefined) === hasSecond ? expectedMs : [])));
+  // The control has a copy of its own.
+  return msOf(true) + horizonMsIn(log) + 2 * pace.startMs > msOf(false) / Math.max(1, pace.lanes - 1);
+}
+
 export function inTurn(lane: Log, trials: readonly TrialState[], place: Place): readonly TrialState[] {
   const outages = new Set(likelyOutagesIn(lane, trials));
   const inDoubt = inDoubtIn(lane);
@@ -100,10 +115,13 @@ export function inTurn(lane: Log, trials: readonly TrialState[], place: Place): 
   };
   /**
    * Each change of the copy costs a horizon and a start, so the trials with a second node come last. But all other
-   * lanes would then wait for the one that has them, so a late lane takes them right after its storms.
+   * lanes would then wait for the one that has them, so a late lane takes them right after its storms. Any
+   * further lane does so near the end, once it has made the second faults that only it knows of.
    */
-  const placeOfCopy = ({ secondNode, sort }: TrialState): number => {
+  const isNearEnd = isTimeForSecondNode(lane, trials, place);
+  const placeOfCopy = ({ secondNode, sort, trial }: TrialState): number => {
     if (secondNode !== undefined) return trials.findIndex((one) => one.secondNode === secondNode);
+    if (isNearEnd && sort !== 'storm' && trial.failures.length < 2) return trials.length;
     return place.lane >= firstLateLane && sort !== 'storm' ? trials.length : -1;
   };
   return sortedByRanks(trials, (state) => {

@@ -39,6 +39,7 @@ export async function learnAndPlan(lane: Lane): Promise<void> {
   const context = await instances.open();
   const { clock, startedAt, settler, state } = context.instance.system;
   const pace = { startMs: msOf(clock.now() - startedAt), horizonMs: settler.horizonMs };
+  lane.startMs = pace.startMs;
   for (const text of noticesOnForeignStores(state, options.allowWrites === true)) recorder.notice(text);
   options.others?.started();
   const scope = scopeOf(lane, context, pace);

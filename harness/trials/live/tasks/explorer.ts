@@ -51,6 +51,7 @@ export async function exploreLane(
     unserved: new Unserved(),
     repeat,
     suspects: [],
+    startMs: 0,
   };
   try {
     await learnAndPlan(lane);
@@ -88,6 +89,7 @@ async function doWhatIsDue(lane: Lane): Promise<void> {
         lane: options.lane?.index ?? 1,
         hasCompany: lanes > 1,
         hasThird: lanes > 2,
+        pace: { lanes: Math.max(lanes, options.lane?.of ?? 1), startMs: lane.startMs },
         isScreened: (trial) => options.isTaken?.(trial) === true,
       },
     });

@@ -52,6 +52,8 @@ export interface Lane {
   readonly planner: Planner;
   /** Absent: it is an exploration. */
   readonly load: Load | undefined;
+  /** How long its first copy of the system took to start. */
+  startMs: number;
   /** Under load, once it has rehearsed. */
   rehearsed?: Rehearsal;
   /** The experiments of `noise-controls.ts` that have been made. */
