@@ -14,6 +14,7 @@ import {
   withoutLedger,
 } from '../test-support/orders.ts';
 import { acknowledgedLoss, checkAcknowledgedLoss } from './acknowledged-loss.ts';
+import { checkSaga } from './saga/index.ts';
 
 describe('acknowledged-loss', () => {
   it('is valid when everything acknowledged is in the final state', () => {
@@ -21,6 +22,15 @@ describe('acknowledged-loss', () => {
       verdict: 'valid',
       examined: { acknowledgedOrders: 3, acknowledgedCancellations: 1 },
     });
+  });
+
+  it('counts an order once, however often it was placed or cancelled, as `saga` does', () => {
+    const repeated = goldenCalls
+      .filter(({ f }) => f === 'place-order' || f === 'cancel-order')
+      .map((call) => ({ ...call, from: call.from + 1000, to: call.from + 1010 }));
+    const run = orderRun({}, [...goldenCalls, ...repeated]);
+    expect(checkAcknowledgedLoss(run).examined).toMatchObject({ acknowledgedOrders: 3, acknowledgedCancellations: 1 });
+    expect(checkSaga(run).examined).toMatchObject({ acknowledgedOrders: 3 });
   });
 
   it('is violated when an acknowledged order is missing', () => {

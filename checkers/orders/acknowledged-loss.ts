@@ -23,6 +23,7 @@ import {
 import {
   callsAsAsked,
   concernsOrders,
+  countOrders,
   itemsOf,
   mayHaveCancelled,
   type OrderCall,
@@ -53,9 +54,11 @@ export function checkAcknowledgedLoss(evidence: RunEvidence): CheckResult {
   const withdrawn = withdrawnOrders(evidence);
   const copied = copiedKeys(evidence.traffic);
   const examined = {
-    acknowledgedOrders: calls.filter(isAcknowledged).length,
+    acknowledgedOrders: countOrders(calls.filter(isAcknowledged)),
     withdrawnOrders: withdrawn.size,
-    acknowledgedCancellations: calls.filter(({ f, status }) => f === 'cancel-order' && status !== undefined).length,
+    acknowledgedCancellations: countOrders(
+      calls.filter(({ f, status }) => f === 'cancel-order' && status !== undefined),
+    ),
     statusesSeen: calls.filter(({ status }) => status !== undefined).length,
   };
 

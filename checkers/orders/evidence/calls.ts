@@ -153,3 +153,7 @@ export function firstCallsByOrder(
   }
   return first;
 }
+
+/** A customer may repeat a call, and gets the same order again. */
+export const countOrders = (calls: readonly OrderCall[]): number =>
+  new Set(calls.map((call) => call.orderId ?? call.idempotencyKey ?? call)).size;

@@ -2,6 +2,7 @@
 export {
   callsAsAsked,
   concernsOrders,
+  countOrders,
   firstCallsByOrder,
   itemsOf,
   mayHaveCancelled,

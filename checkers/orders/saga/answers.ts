@@ -7,7 +7,7 @@
 import type { TrafficRecord } from '../../../core/evidence/index.ts';
 import type { LedgerOrder, OrderLedger, OrderStatus } from '../../../core/evidence/orders.ts';
 import { copiedKeys, type Findings, operationIndexes } from '../../evidence/index.ts';
-import { mayHaveCancelled, type OrderCall, reachable, stockMayBeEventual } from '../evidence/index.ts';
+import { countOrders, mayHaveCancelled, type OrderCall, reachable, stockMayBeEventual } from '../evidence/index.ts';
 import type { Clause } from './clauses.ts';
 
 export interface AnswersExamined {
@@ -32,7 +32,7 @@ export function checkAnswers(
     checkRecorded(reportedStates, ledger, findings);
   }
   return {
-    acknowledgedOrders: placements.filter(({ completion }) => completion?.type === 'ok').length,
+    acknowledgedOrders: countOrders(placements.filter(({ completion }) => completion?.type === 'ok')),
     failedPlacements: placements.filter(({ completion }) => completion?.type === 'fail').length,
     statusesSeen: reportedStates.length,
   };
