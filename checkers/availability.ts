@@ -5,11 +5,13 @@
  */
 
 import type { RunEvidence } from '../core/evidence/index.ts';
+import { timelinesOf } from '../core/evidence/timelines.ts';
 import { type CheckResult, type Evidence, isServed } from '../core/history/index.ts';
 import { counted } from '../core/util/counted.ts';
+import { defined } from '../core/util/defined.ts';
 import type { Checker } from './checker.ts';
 import { pairCalls, type RecordedCall } from './evidence/index.ts';
-import { intendedAt, momentUnder } from './latency.ts';
+import { callsInWindows, intendedAt } from './latency.ts';
 
 const question = 'What share of operations was served, and for how long was none?';
 
@@ -31,15 +33,21 @@ interface Share {
   readonly served: number;
 }
 
-export function checkAvailability({ history, windows, faults }: RunEvidence): CheckResult {
-  const momentOf = momentUnder(faults);
-  const calls = [...pairCalls(history)].sort((a, b) => intendedAt(a) - intendedAt(b));
-  const total = shareOf(calls);
-  const rows = windows.flatMap(({ name, from, to }): readonly Evidence[] => {
-    const share = shareOf(calls.filter((call) => momentOf(call) >= from && momentOf(call) < to));
+export function checkAvailability(run: RunEvidence): CheckResult {
+  const timelines = timelinesOf(run);
+  const placed = [...callsInWindows(run)];
+  const total = shareOf(placed.map(([call]) => call));
+  const names = new Set(timelines.flatMap(({ windows }) => windows.map(({ name }) => name)));
+  const rows = [...names].flatMap((name): readonly Evidence[] => {
+    const share = shareOf(placed.flatMap(([call, windows]) => (windows.some((one) => one.name === name) ? call : [])));
     return share.invoked === 0 ? [] : [asEvidence(name, share)];
   });
-  const outage = longestOutage(calls);
+  const [outage] = timelines
+    .flatMap(({ history, part }) => {
+      const longest = longestOutage(pairCalls(history).toSorted((a, b) => intendedAt(a) - intendedAt(b)));
+      return longest === undefined ? [] : { ...longest, ...defined({ part }) };
+    })
+    .sort((a, b) => b.lengthMs - a.lengthMs);
   const examined = { ...total };
   const evidence = [
     ...rows,
@@ -48,7 +56,7 @@ export function checkAvailability({ history, windows, faults }: RunEvidence): Ch
       : [
           {
             kind: 'context' as const,
-            summary: counted`The longest time without a served operation was ${(outage.lengthMs / 1000).toFixed(2)} s, from ${(outage.fromNs / 1e9).toFixed(2)} s on; ${outage.invoked} operation[s] [was|were] due in that time.`,
+            summary: counted`The longest time without a served operation was ${(outage.lengthMs / 1000).toFixed(2)} s, from ${(outage.fromNs / 1e9).toFixed(2)} s on${outage.part ? ` in ${outage.part}` : ''}; ${outage.invoked} operation[s] [was|were] due in that time.`,
             data: { ...outage },
           },
         ]),

@@ -58,7 +58,8 @@ export function checkEfficacy(evidence: RunEvidence): CheckResult {
   const result = (verdict: CheckResult['verdict'], summary: string): CheckResult => ({
     verdict,
     question,
-    summary: [summary, ...takeoversInWords(faults)].join(' '),
+    // A doubt is printed whole, and a sentence for each takeover would bury its reason.
+    summary: [summary, ...(verdict === 'valid' ? takeoversInWords(faults) : [])].join(' '),
     examined,
     evidence: judged.map(({ fault, shortcomings }) => evidenceOf(fault, shortcomings)),
   });
@@ -66,9 +67,9 @@ export function checkEfficacy(evidence: RunEvidence): CheckResult {
   if (!faultsRequested(evidence)) return result('unknown', 'No fault was requested.');
   if (neverInjected.length > 0) return result('unknown', `Requested but never injected: ${neverInjected.join(', ')}.`);
   const lack = lackOfTakeover({ ...evidence, faults });
-  if (lack !== undefined) return { ...result('unknown', lack), summary: lack };
+  if (lack !== undefined) return result('unknown', lack);
   const gap = evidence.coverage && gapIn(evidence.coverage);
-  if (gap !== undefined) return { ...result('unknown', gap), summary: gap };
+  if (gap !== undefined) return result('unknown', gap);
   if (spoiling.length > 0) {
     const named = spoiling.slice(0, 3).map(({ fault, shortcomings }) => `${fault.id}: ${shortcomings.join(', ')}`);
     return result('unknown', `${spoiling.length} of ${faults.length} faults prove nothing; ${named.join('; ')}.`);
@@ -98,7 +99,7 @@ function gapIn({ entries }: Coverage): string | undefined {
     ([why, [first, ...others]]) =>
       `Not hit: ${first?.name}${others.length > 0 ? ` and ${others.length} more` : ''}, because ${why}.`,
   );
-  return `The plan is not done: ${hit.length} of its ${hit.length + open.length} faults hit. ${reasons.join(' ')}`;
+  return `The plan is not done: ${hit.length} of its ${hit.length + open.length} trials hit. ${reasons.join(' ')}`;
 }
 
 /** In a long run, a fault now and then meets no request. That takes nothing from the many others of its kind. */

@@ -7,6 +7,7 @@
  */
 
 import { countedAtUnder, type FaultRecord, type RunEvidence, type RunWindow } from '../core/evidence/index.ts';
+import { timelinesOf } from '../core/evidence/timelines.ts';
 import type { CheckResult, Evidence } from '../core/history/index.ts';
 import type { Checker } from './checker.ts';
 import { createDurationCounter, type DurationCounter, pairCalls, type RecordedCall } from './evidence/index.ts';
@@ -46,9 +47,18 @@ interface Row {
   unanswered: number;
 }
 
-export function checkLatency({ history, windows, faults }: RunEvidence): CheckResult {
-  const momentOf = momentUnder(faults);
-  const during = windows.filter(({ name }) => loadWindows.has(name));
+/** The calls of all lanes, each with the windows in which it counts. */
+export function* callsInWindows(evidence: RunEvidence): Iterable<readonly [RecordedCall, readonly RunWindow[]]> {
+  for (const { history, windows, faults } of timelinesOf(evidence)) {
+    const momentOf = momentUnder(faults);
+    for (const call of pairCalls(history)) {
+      const at = momentOf(call);
+      yield [call, windows.filter(({ from, to }) => at >= from && at < to)];
+    }
+  }
+}
+
+export function checkLatency(run: RunEvidence): CheckResult {
   const rows = new Map<string, Row>();
   const all = createDurationCounter();
   const rowOf = (f: string, window: string): Row => {
@@ -57,10 +67,9 @@ export function checkLatency({ history, windows, faults }: RunEvidence): CheckRe
     rows.set(name, row);
     return row;
   };
-  for (const call of pairCalls(history)) {
+  for (const [call, windows] of callsInWindows(run)) {
     const { invocation, completion } = call;
-    const at = momentOf(call);
-    const window = during.find(({ from, to }) => at >= from && at < to);
+    const window = windows.find(({ name }) => loadWindows.has(name));
     const ofCall = [rowOf(invocation.f, 'all'), ...(window === undefined ? [] : [rowOf(invocation.f, window.name)])];
     if (completion === undefined || completion.type === 'info') for (const row of ofCall) row.unanswered += 1;
     // Refusals are left out. They are quick, so counting them would make an overloaded target look fast.
@@ -87,7 +96,7 @@ export function checkLatency({ history, windows, faults }: RunEvidence): CheckRe
   return {
     verdict: 'valid',
     question,
-    summary: `${total.count} operations took ${total.p50Ms.toFixed(1)} ms (median), ${total.p99Ms.toFixed(1)} ms (99 %), at most ${total.maxMs.toFixed(1)} ms.`,
+    summary: `${total.count} successful operations took ${total.p50Ms.toFixed(1)} ms (median), ${total.p99Ms.toFixed(1)} ms (99 %), at most ${total.maxMs.toFixed(1)} ms.`,
     examined,
     evidence,
   };

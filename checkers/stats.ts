@@ -4,6 +4,7 @@
  */
 
 import type { RunEvidence } from '../core/evidence/index.ts';
+import { timelinesOf } from '../core/evidence/timelines.ts';
 import type { CheckResult, Evidence } from '../core/history/index.ts';
 import { counted } from '../core/util/counted.ts';
 import type { Checker } from './checker.ts';
@@ -14,7 +15,7 @@ const question = 'How did the operations of each function end?';
 export const stats: Checker = { name: 'stats', question, subject: 'run', check: checkStats };
 
 export function checkStats(evidence: RunEvidence): CheckResult {
-  const calls = pairCalls(evidence.history);
+  const calls = timelinesOf(evidence).flatMap(({ history }) => pairCalls(history));
   const totals = countEndings(calls);
   const rows = [...Map.groupBy(calls, ({ invocation }) => invocation.f)].map(([f, ofFunction]): Evidence => {
     const counts = countEndings(ofFunction);

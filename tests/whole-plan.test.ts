@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
+import { repeatedFigures } from '../reports/test-support/lanes.ts';
 import { copyOfPayouts } from './test-support/examples.ts';
 import { hasOwnNetworksAnd } from './test-support/own-networks.ts';
 import { repairPayouts } from './test-support/repair-payouts.ts';
@@ -27,6 +28,7 @@ it.runIf(hasOwnNetworksAnd('psql', 'curl'))(
     ]);
     const page = readFileSync(path.resolve(directory, runDirectory, 'report.html'), 'utf8');
     for (const id of ['stale-write', 'repeated-call', 'worst-storm', 'dashboard']) expect(page).toContain(`id="${id}"`);
+    for (const [thing, figures] of Object.entries(repeatedFigures(page))) expect(figures, thing).toHaveLength(1);
     expect(coverage.faultsOfParts).toContainEqual(expect.objectContaining({ id: expect.stringMatching(/^lane-2\//) }));
     const hit = coverage.entries.flatMap(({ state, nemesis }: Record<string, string>) =>
       state === 'hit' ? nemesis : [],

@@ -82,12 +82,11 @@ export function checkJourneys({ journeys: seen, history }: Pick<RunEvidence, 'jo
     broken.length === 0
       ? ''
       : ` ${broken.length} ended with an error of their own code, the first: ${broken[0]?.thrown?.message}.`;
-  return result(
-    'valid',
-    counted`${examined.checks} check[s] held; ${String(examined.completed)} of ${performed.length} journey[s] had only steps that were ok.` +
-      errors,
-  );
+  return result('valid', heldChecksInWords(examined) + errors);
 }
+
+export const heldChecksInWords = ({ checks = 0, completed = 0, journeys: all = 0 }: CheckResult['examined']): string =>
+  counted`${checks} check[s] held; ${String(completed)} of ${all} journey[s] had only steps that were ok.`;
 
 function answersIn({ performed, totals, doubts: [doubt] }: JourneysEvidence): readonly Answer[] {
   const brokenOff = ({ thrown }: JourneyRecord): string | undefined =>

@@ -51,12 +51,12 @@ export function checkLogPattern(evidence: RunEvidence): CheckResult {
     const summary = complaintCount === 1 ? first.summary : `${first.summary} (${complaintCount} such lines: ${all})`;
     return { verdict: 'invalid', question, summary, examined, evidence: findings.evidence };
   }
-  const summary =
-    lines === 0
-      ? 'There are no log lines.'
-      : counted`The nodes printed ${lines} line[s], [which matches no|and none of them matches a] forbidden pattern.`;
+  const summary = lines === 0 ? 'There are no log lines.' : cleanLinesInWords(examined);
   return { verdict: lines === 0 ? 'unknown' : 'valid', question, summary, examined, evidence: [] };
 }
+
+export const cleanLinesInWords = ({ lines = 0 }: CheckResult['examined']): string =>
+  counted`The nodes printed ${lines} line[s], [which matches no|and none of them matches a] forbidden pattern.`;
 
 /** The line and its stack trace, in the order of the log. */
 function quotation(

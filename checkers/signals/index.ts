@@ -6,6 +6,7 @@
  * is not trusted: an operator would have silenced it.
  */
 
+import { faultsOfWhole } from '../../core/evidence/coverage.ts';
 import type { FaultRecord, RunEvidence } from '../../core/evidence/index.ts';
 import { isFromProxies } from '../../core/evidence/signals.ts';
 import type { CheckResult, Evidence } from '../../core/history/index.ts';
@@ -57,10 +58,12 @@ export function checkSignals(evidence: RunEvidence): CheckResult {
   const noticed = noticedAt(history, windows);
   const stories = faults.map((fault) => storyOf(fault, horizonOf(fault, evidence, interval), judged, noticed, tie));
   const caught = stories.filter(({ first }) => first.length > 0).length;
+  const all = faultsOfWhole(evidence).length;
   const examined = {
     samples: evidence.signals.length,
     signals: judged.length,
-    faults: faults.length,
+    faults: all,
+    ...(all > faults.length && { sampled: faults.length }),
     caught,
     missed: faults.length - caught,
     trustedSignals: judged.filter(({ falseAlarms }) => falseAlarms === 0).length,
@@ -79,6 +82,11 @@ export function checkSignals(evidence: RunEvidence): CheckResult {
       'No signal was sampled often enough in a clean window, so there is no baseline to compare with.',
     );
   if (faults.length === 0) return result('unknown', 'There was no fault to catch.');
+  if (all > faults.length)
+    return result(
+      'valid',
+      counted`Signals were compared during ${faults.length} of ${all} faults, and ${caught} of those [was|were] caught by one that raised no false alarm.`,
+    );
   return result(
     'valid',
     `${faults.length === 1 ? (caught === 1 ? 'The fault was' : 'The fault was not') : `${caught} of ${faults.length} faults were`} caught by a signal that raised no false alarm. ${stories[0]?.evidence.summary ?? ''}`.trim(),

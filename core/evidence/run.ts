@@ -14,6 +14,7 @@ import type { LinkLoad } from './link-load.ts';
 import type { LogRecord, NodeOutput } from './logs.ts';
 import type { RecoveryEvidence } from './recovery.ts';
 import type { SignalSample } from './signals.ts';
+import type { PartHistory } from './timelines.ts';
 import type { TrafficRecord } from './traffic.ts';
 
 /** A phase of the run: clean windows give baselines, `faults` is where faults may be active. */
@@ -74,6 +75,8 @@ export interface RunEvidence {
   readonly effects?: EffectsEvidence;
   /** Absent unless the run had a plan of faults. */
   readonly coverage?: Coverage;
+  /** Absent unless further lanes or shards had customers. Only figures are read from it; see `timelinesOf`. */
+  readonly parts?: readonly PartHistory[];
   /** Absent without a load. */
   readonly linkLoad?: LinkLoad;
   /** From the calibration or the overtime on. Absent when the run had neither. */

@@ -21,7 +21,7 @@ export type { ObserverSettings, RunIo, RunObserver } from './io.ts';
 export { isCutOff, judgeCutOff, writeBeginning } from './judge/cut-off.ts';
 export { checkersOf, checkLimits, exitCodeOf, type Judgement, judge } from './judge/index.ts';
 export { type RunResult, report, reportError, writeReports } from './judge/report.ts';
-export { summarize } from './judge/summary.ts';
+export { summarize, sumOfStats } from './judge/summary.ts';
 export { formatOf, versioned } from './migrations/format.ts';
 export { logIn, readEffects, readExploration } from './migrations/index.ts';
 export { withDefinitions } from './own-definitions.ts';

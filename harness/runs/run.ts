@@ -22,6 +22,7 @@ import {
 import type { TargetProbe } from '../../nemesis/index.ts';
 import type { BackgroundWork } from '../../nemesis/takeover/index.ts';
 import { createProxyPlane, type ProxyPlane } from '../../proxy/index.ts';
+import type { RunSummary } from '../../reports/index.ts';
 import type { DeploymentOptions } from '../system/index.ts';
 import type { ClientStats } from '../workloads/index.ts';
 import { clientBytesOf } from './clients/bypass.ts';
@@ -89,6 +90,8 @@ export interface Seen {
   nodes: readonly EvidenceNode[];
   replicas: readonly string[];
   stats: ClientStats | undefined;
+  /** Those of the further lanes. */
+  statsOfLanes?: readonly RunSummary['stats'][];
   faults: readonly FaultRecord[];
   /** The end of every key that clients use in this run. Empty if the target has no data of earlier runs. */
   keySuffix: string;

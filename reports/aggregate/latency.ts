@@ -44,3 +44,8 @@ export function nearestRank(sorted: Float64Array, share: number): number | null 
 function latencyMs(operations: ClientOperations, position: number): number {
   return ((operations.endNs[position] ?? 0) - (operations.startNs[position] ?? 0)) / millisecond;
 }
+
+/** Sorted latencies of several lanes, as one. */
+export function mergedLatencies(all: readonly Float64Array[]): Float64Array {
+  return Float64Array.from(all.flatMap((one) => [...one])).sort();
+}

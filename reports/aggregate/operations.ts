@@ -2,6 +2,8 @@
  * Client operations as columns, one entry for each invocation with its completion. A run can have a million of them: a
  * few typed arrays need far less memory than a million objects.
  */
+import type { RunEvidence } from '../../core/evidence/index.ts';
+import { type Timeline, timelinesOf } from '../../core/evidence/timelines.ts';
 import { type CompletionType, isServed, type Operation } from '../../core/history/index.ts';
 
 export const outcomes = ['ok', 'fail', 'info'] as const satisfies readonly CompletionType[];
@@ -57,3 +59,11 @@ export function clientOperations(history: readonly Operation[]): ClientOperation
   }
   return { count, functions: [...functionIds.keys()], functionOf, outcomeOf, served, startNs, endNs };
 }
+
+export interface TimelineOperations extends Timeline {
+  readonly operations: ClientOperations;
+}
+
+/** Those of each lane and shard. `own`: those of the run itself, which the caller has already. */
+export const operationsOfWhole = (evidence: RunEvidence, own: ClientOperations): readonly TimelineOperations[] =>
+  timelinesOf(evidence).map((one) => ({ ...one, operations: one.part ? clientOperations(one.history) : own }));

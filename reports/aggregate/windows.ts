@@ -1,11 +1,12 @@
 /**
  * What clients saw in each window of the run (clean before, faults, clean after) and during each kind of fault. The
- * table has the same data as the charts, for readers who can't see the charts or want exact figures.
+ * table is for readers who can't see the charts or want exact figures. Unlike the charts, it counts all lanes.
  */
 import { countedAtUnder, type RunEvidence, type RunWindow } from '../../core/evidence/index.ts';
+import type { Timeline } from '../../core/evidence/timelines.ts';
 import { second } from './axis.ts';
-import { nearestRank, sortedLatencies } from './latency.ts';
-import type { ClientOperations } from './operations.ts';
+import { mergedLatencies, nearestRank, sortedLatencies } from './latency.ts';
+import { type ClientOperations, operationsOfWhole } from './operations.ts';
 
 export interface WindowFigures {
   readonly name: string;
@@ -31,13 +32,27 @@ const windowNames: Partial<Readonly<Record<RunWindow['name'], string>>> = {
   'clean-after': 'Clean, after faults',
 };
 
-export function windowFigures(evidence: RunEvidence, operations: ClientOperations): readonly WindowFigures[] {
-  const countedAt = countedAtUnder(evidence.faults);
-  const moments = operations.startNs.map((dueAt, position) => countedAt(dueAt, operations.endNs[position] ?? dueAt));
-  return spansOf(evidence).map((named) => figuresOf(named, operations, moments));
+export function windowFigures(evidence: RunEvidence, own: ClientOperations): readonly WindowFigures[] {
+  const all = operationsOfWhole(evidence, own).flatMap(({ operations, ...timeline }) => {
+    const countedAt = countedAtUnder(timeline.faults);
+    const moments = operations.startNs.map((dueAt, at) => countedAt(dueAt, operations.endNs[at] ?? dueAt));
+    return spansOf(timeline).map((named) => figuresOf(named, operations, moments));
+  });
+  const isLast = (name: string): number => Number(name === windowNames['clean-after']);
+  return [...Map.groupBy(all, ({ name }) => name)]
+    .sort(([a], [b]) => isLast(a) - isLast(b))
+    .map(([name, same]) => {
+      const sum = (figure: 'seconds' | 'ok' | 'fail' | 'info' | 'served'): number =>
+        same.reduce((total, one) => total + one[figure], 0);
+      const latencies = mergedLatencies(same.map((one) => one.latencies));
+      return {
+        ...{ name, seconds: sum('seconds'), ok: sum('ok'), fail: sum('fail'), info: sum('info') },
+        ...{ served: sum('served'), p50Ms: nearestRank(latencies, 0.5), p99Ms: nearestRank(latencies, 0.99) },
+      };
+    });
 }
 
-function spansOf({ windows, faults }: RunEvidence): readonly NamedSpans[] {
+function spansOf({ windows, faults }: Timeline): readonly NamedSpans[] {
   const windowSpans = windows.flatMap(({ name, from, to }) => {
     const label = windowNames[name];
     return label === undefined ? [] : [{ name: label, spans: [[from, to] as const] }];
@@ -51,10 +66,7 @@ function spansOf({ windows, faults }: RunEvidence): readonly NamedSpans[] {
   const faultSpans = [...byNemesis]
     .filter(([, spans]) => spans.length > 0)
     .map(([name, spans]) => ({ name: `During ${name}`, spans: merged(spans) }));
-  const after = windowSpans.findIndex(({ name }) => name === windowNames['clean-after']);
-  return after < 0
-    ? [...windowSpans, ...faultSpans]
-    : [...windowSpans.slice(0, after), ...faultSpans, ...windowSpans.slice(after)];
+  return [...windowSpans, ...faultSpans];
 }
 
 /** Sorts spans and joins overlapping ones, so that no operation counts twice. */
@@ -68,7 +80,7 @@ function merged(spans: readonly (readonly [number, number])[]): readonly (readon
   return joined;
 }
 
-function figuresOf({ name, spans }: NamedSpans, operations: ClientOperations, moments: Float64Array): WindowFigures {
+function figuresOf({ name, spans }: NamedSpans, operations: ClientOperations, moments: Float64Array) {
   const counts = [0, 0, 0];
   let served = 0;
   const [latencies = new Float64Array()] = sortedLatencies(operations, 1, (position) => {
@@ -82,16 +94,7 @@ function figuresOf({ name, spans }: NamedSpans, operations: ClientOperations, mo
   }
   const [ok = 0, fail = 0, info = 0] = counts;
   const seconds = spans.reduce((total, [from, to]) => total + (to - from), 0) / second;
-  return {
-    name,
-    seconds,
-    ok,
-    fail,
-    info,
-    served,
-    p50Ms: nearestRank(latencies, 0.5),
-    p99Ms: nearestRank(latencies, 0.99),
-  };
+  return { name, seconds, ok, fail, info, served, latencies };
 }
 
 /** Uses binary search, because a long run can have hundreds of faults and a million operations. */

@@ -18,7 +18,7 @@ export function latencyView() {
   canvas.setAttribute('aria-hidden', 'true');
   canvas.className = 'over';
   canvas.style.height = `${height}px`;
-  plot.after(canvas, labelsOf(plot));
+  plot.after(canvas);
   const decades = Math.log(high / low);
   /** The vertical place of each operation. It never changes. */
   let places;
@@ -47,14 +47,4 @@ export function latencyView() {
       }
     }
   };
-}
-
-/** Moves the labels of the graph to a layer of their own. Below the canvas, the dots of a long run would cover them. */
-function labelsOf(plot) {
-  const layer = document.createElementNS(plot.namespaceURI, 'svg');
-  layer.setAttribute('aria-hidden', 'true');
-  layer.setAttribute('class', 'over');
-  layer.setAttribute('height', plot.getAttribute('height'));
-  layer.append(...plot.querySelectorAll('text'));
-  return layer;
 }

@@ -31,8 +31,8 @@ export function operationsView(packed, note) {
     drawLatency(data, span, near, stride);
   }
 
-  function show(span, isWhole) {
-    wanted = [span, isWhole];
+  function show(span, isWhole, fault) {
+    wanted = [span, isWhole, fault];
     if (data === undefined || data.count === 0) return;
     lane.hidden = false;
     const near = [search(data.ends, span[0]), search(data.from, span[1])];
@@ -45,7 +45,7 @@ export function operationsView(packed, note) {
       if (stride > 1) paint(span, near, 1);
     }, settledMs);
     moment.hidden = isWhole;
-    if (!isWhole) list(data, near, span, note);
+    if (!isWhole) list(data, near, span, fault, note);
   }
   return { show };
 }
@@ -119,19 +119,32 @@ function draw(canvas, { begun, to, row, rows, flags }, [begin, end], [first, las
   }
 }
 
-function list({ from, to, flags, name, key, result, node, texts }, [first, last], [begin, end], note) {
-  const positions = [];
-  let count = 0;
-  for (let position = first; position < last; position++) {
-    if (to[position] < begin) continue;
-    count += 1;
-    if ((flags[position] & 2) !== 0) positions.unshift(position);
-    else if (positions.length < listed && from[position] >= begin) positions.push(position);
-  }
-  const shown = positions.slice(0, listed).sort((a, b) => a - b);
-  const more = count > shown.length ? `, ${shown.length} of them` : '';
-  document.getElementById('when').textContent =
-    `${count.toLocaleString('en-US')} ${count === 1 ? 'operation' : 'operations'} from ${timeText(Math.max(0, begin))} to ${timeText(end)}${more}${note === undefined ? '' : `. ${note}`}`;
+/** `fault`: the chosen one. Its operations are listed in place of those of the whole time. */
+function list({ from, to, flags, name, key, result, node, texts }, [first, last], [begin, end], fault, note) {
+  const between = (since, until) => {
+    const found = [];
+    for (let position = first; position < last; position++)
+      if (to[position] >= since && from[position] <= until) found.push(position);
+    return found;
+  };
+  const met = fault === undefined ? [] : between(fault[1], fault[2]);
+  const positions = met.length > 0 ? met : between(fault?.[1] ?? begin, end);
+  // First those that a violation names. Then those that a fault has harmed, or else those that begin in this time.
+  const isTelling = (position) => (fault === undefined ? from[position] >= begin : (flags[position] & 1) === 0);
+  const weight = (position) => (flags[position] & 2) + Number(isTelling(position));
+  const shown = [3, 2, 1, 0]
+    .flatMap((wanted) => positions.filter((position) => weight(position) === wanted).slice(0, listed))
+    .slice(0, listed)
+    .sort((a, b) => a - b);
+  const count = `${positions.length.toLocaleString('en-US')} ${positions.length === 1 ? 'operation' : 'operations'}`;
+  const heading =
+    fault === undefined
+      ? `${count} from ${timeText(Math.max(0, begin))} to ${timeText(end)}`
+      : met.length > 0
+        ? `${count} met ${fault[0]}`
+        : `No operation was under way during ${fault[0]}${positions.length === 0 ? '' : `; ${count} came right after it`}`;
+  const more = positions.length > shown.length ? `, ${shown.length} of them` : '';
+  document.getElementById('when').textContent = `${heading}${more}${note === undefined ? '' : `. ${note}`}`;
   const rows = shown.map((position) => {
     const row = document.createElement('tr');
     if ((flags[position] & 2) !== 0) row.className = 'named';

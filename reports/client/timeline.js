@@ -1,8 +1,9 @@
 /**
- * Zooms the figure over time: all its lanes at once, by buttons, by links to a violation or a fault, by dragging, and
+ * Zooms the figure over time: all its lanes at once, by a click on a fault, by buttons and links, by dragging, and
  * with the keyboard. The address keeps the chosen time (`#t=23-28.7`), so that a moment can be shared.
  */
 import { operationsView } from './operations.js';
+import { followPointer } from './pointer.js';
 import { timeText } from './time-text.js';
 
 const shortestSeconds = 0.02;
@@ -24,12 +25,21 @@ export function startTimeline({ span, faults, load, operations, note }) {
   const placed = [...lanes.querySelectorAll('[data-a]')]
     .filter((element) => !axis.contains(element))
     .map((element) => ({ element, a: Number(element.dataset.a), b: Number(element.dataset.b) }));
+  const choice = document.getElementById('fault');
   const outside = new Set();
   let shown = [first, last];
   let planned = false;
 
   const percent = (at) => `${(((at - shown[0]) / (shown[1] - shown[0])) * 100).toFixed(3)}%`;
   const isWhole = () => shown[0] <= first && shown[1] >= last;
+  const isShown = (text) => fitted(...timesIn(text)).every((at, side) => Math.abs(at - shown[side]) < 0.0006);
+
+  /** Moves a time into the run. */
+  function fitted(from, to) {
+    const length = Math.min(last - first, Math.max(shortestSeconds, to - from));
+    const begin = Math.min(last - length, Math.max(first, from));
+    return [begin, begin + length];
+  }
 
   function draw() {
     planned = false;
@@ -53,23 +63,27 @@ export function startTimeline({ span, faults, load, operations, note }) {
       }
     }
     drawAxis();
-    view.show(shown, isWhole());
+    // The time alone says which fault is chosen, so a shared address lists the same operations.
+    const fault = faults.find(([, , , around]) => isShown(around));
+    view.show(shown, isWhole(), fault);
+    if (choice !== null) choice.value = fault?.[3] ?? '';
     for (const button of document.querySelectorAll('button[data-zoom]'))
-      button.setAttribute('aria-pressed', String(sameTime(button.dataset.zoom, shown, span)));
+      button.setAttribute('aria-pressed', String(isShown(button.dataset.zoom)));
   }
 
   function drawAxis() {
     const [from, to] = shown;
     const step = steps.find((size) => (to - from) / size <= 8) ?? 86400;
     const texts = [];
-    for (let at = Math.ceil((from + (to - from) * 0.02) / step) * step; at < to - (to - from) * 0.02; at += step) {
+    for (let at = Math.ceil(from / step) * step; at < to - (to - from) * 0.06; at += step) {
       if (at < 0) continue;
       const text = document.createElementNS(axis.namespaceURI, 'text');
       text.setAttribute('x', percent(at));
       text.setAttribute('y', '15');
       text.setAttribute('class', 'q');
       text.setAttribute('text-anchor', 'middle');
-      text.textContent = timeText(at);
+      // Minutes have no fractions of a second.
+      text.textContent = step < 1 ? `${Number(at.toFixed(3))} s` : timeText(at);
       texts.push(text);
     }
     axis.replaceChildren(...texts);
@@ -77,9 +91,7 @@ export function startTimeline({ span, faults, load, operations, note }) {
 
   /** Draws once for each frame, however often the time changes. */
   function zoom(from, to, remember = true) {
-    const length = Math.min(last - first, Math.max(shortestSeconds, to - from));
-    const begin = Math.min(last - length, Math.max(first, from));
-    shown = [begin, begin + length];
+    shown = fitted(from, to);
     if (!planned) requestAnimationFrame(draw);
     planned = true;
     if (remember)
@@ -112,7 +124,7 @@ export function startTimeline({ span, faults, load, operations, note }) {
     zoom(...timesIn(control.dataset.zoom));
     if (control.tagName === 'A') document.getElementById('lanes').parentElement.scrollIntoView();
   });
-  document.getElementById('fault')?.addEventListener('change', ({ target }) => {
+  choice?.addEventListener('change', ({ target }) => {
     if (target.value !== '') zoom(...timesIn(target.value));
   });
   document.addEventListener('keydown', (event) => {
@@ -136,83 +148,14 @@ export function startTimeline({ span, faults, load, operations, note }) {
   });
   addEventListener('hashchange', followAddress);
   addEventListener('resize', () => zoom(...shown, false));
-  followPointer({ lanes, axis, faults, load, zoom, scale, shown: () => shown });
+  const choose = ([, , , around]) => zoom(...timesIn(around));
+  followPointer({ lanes, axis, faults, load, zoom, scale, choose, shown: () => shown });
   zoom(first, last, false);
   followAddress();
 }
 
-/** `27.1-28.1`. The figure begins a little before the run, so the first number can be negative. */
+/** `27.1-28.1`. */
 function timesIn(text) {
   const [, from, to] = /^(-?[\d.]+)-([\d.]+)$/.exec(text) ?? [];
   return [Number(from), Number(to)];
-}
-
-function sameTime(text, [from, to], [first, last]) {
-  const [a, b] = timesIn(text);
-  const near = (x, y) => Math.abs(x - y) < 0.01;
-  return near(Math.max(a, first), from) && near(Math.min(b, last), to);
-}
-
-/**
- * A line under the pointer says what happened at that moment. Dragging selects a time, and the wheel zooms while Ctrl
- * is pressed.
- */
-function followPointer({ lanes, axis, faults, load, zoom, scale, shown }) {
-  const line = document.createElement('div');
-  const selection = document.createElement('div');
-  line.className = 'cursor';
-  selection.className = 'selection';
-  line.hidden = selection.hidden = true;
-  lanes.append(line, selection);
-  const now = document.getElementById('now');
-  let dragged;
-
-  const timeAt = (event) => {
-    const { left, width } = axis.getBoundingClientRect();
-    const share = (event.clientX - left) / width;
-    return share < 0 || share > 1 ? undefined : shown()[0] + share * (shown()[1] - shown()[0]);
-  };
-  const offset = (clientX) => clientX - lanes.getBoundingClientRect().left;
-
-  lanes.addEventListener('pointermove', (event) => {
-    const at = timeAt(event);
-    line.hidden = at === undefined;
-    if (at === undefined) return;
-    line.style.left = `${offset(event.clientX)}px`;
-    const bin = Math.floor((at - load.from) / load.binSeconds);
-    const active = faults.filter(([, from, to]) => at >= from && at <= to).map(([name]) => name);
-    const per = load.binSeconds === 1 ? 'a second' : `in ${load.binSeconds} s`;
-    now.textContent = `${timeText(Number(at.toFixed(2)))}: ${active.slice(0, 2).join(' and ') || 'no fault'}, ${load.served[bin] ?? 0} served and ${load.unserved[bin] ?? 0} not ${per}`;
-    if (dragged === undefined) return;
-    selection.hidden = Math.abs(event.clientX - dragged.x) < 4;
-    selection.style.left = `${offset(Math.min(event.clientX, dragged.x))}px`;
-    selection.style.width = `${Math.abs(event.clientX - dragged.x)}px`;
-  });
-  lanes.addEventListener('pointerdown', (event) => {
-    const at = timeAt(event);
-    // A finger scrolls the page.
-    if (at === undefined || event.pointerType !== 'mouse' || event.button !== 0) return;
-    dragged = { at, x: event.clientX };
-    event.preventDefault();
-  });
-  addEventListener('pointerup', (event) => {
-    const to = dragged === undefined ? undefined : timeAt(event);
-    if (to !== undefined && !selection.hidden) zoom(Math.min(dragged.at, to), Math.max(dragged.at, to));
-    dragged = undefined;
-    selection.hidden = true;
-  });
-  lanes.addEventListener('pointerleave', () => {
-    line.hidden = true;
-    now.textContent = '';
-  });
-  lanes.addEventListener(
-    'wheel',
-    (event) => {
-      const at = timeAt(event);
-      if (!event.ctrlKey || at === undefined) return;
-      event.preventDefault();
-      scale(event.deltaY > 0 ? 1.25 : 0.8, at);
-    },
-    { passive: false },
-  );
 }

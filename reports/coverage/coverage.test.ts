@@ -82,7 +82,7 @@ describe('the coverage table', () => {
     expect(
       coverageIn(runOf([entry('kill'), entry('kill', 'left out', 'a'), entry('kill', 'left out', 'b')])),
     ).toMatchObject({
-      headline: '1 of 1 fault of the plan hit; 2 seams left out',
+      headline: '1 of 1 trial of the plan hit; 2 seams left out',
       rows: { length: 1 },
       reasons: ['Left out (2 × kill): a reason.'],
     });
@@ -112,7 +112,7 @@ describe('the coverage table', () => {
       markdownReport(input, {}),
       await reportPage(input, { script: '', style: '' }, [], {}),
     ]) {
-      expect(text).toContain('3 of 3 faults of the plan hit');
+      expect(text).toContain('3 of 3 trials of the plan hit');
       expect(text).toMatch(/valid with --skip kill/i);
       expect(text).toContain('First: up for ');
     }

@@ -1,4 +1,7 @@
-/** For each kind of fault: the signal that would have caught it first, or that none would. */
+/**
+ * For each kind of fault: the signal that would have caught it first, or that none would. The proof, the dashboard and
+ * the table of signals all read this, so they name the same one.
+ */
 import { z } from 'zod';
 import { faultsOfWhole } from '../../core/evidence/coverage.ts';
 import { minOf } from '../../core/util/extremes.ts';
@@ -6,22 +9,37 @@ import { formatLatency, listOf } from '../text/format.ts';
 import { signalName } from '../text/signals.ts';
 import type { ReportInput } from '../types.ts';
 
+/** One fault, or several that began together. Times are nanoseconds since the first of them began. */
+export interface Sample {
+  readonly faults: readonly string[];
+  readonly injectedAt: number;
+  /** The lines of the signals that were first, such as `link_error_ratio{link:api->db}`. Several are a tie. */
+  readonly first: readonly string[];
+  /** These two are infinite if there was no alarm, or if no customer noticed. */
+  readonly alarmNs: number;
+  readonly customerNs: number;
+}
+
 export interface FirstSignal {
   /** A nemesis, or several whose faults came together. */
   readonly kind: string;
-  /** How often signals were compared during it, and how often one raised an alarm. */
+  readonly samples: readonly Sample[];
+  /** How many samples there are, and in how many a signal raised an alarm. */
   readonly times: number;
   readonly caught: number;
-  /** The one that was first most often. */
+  /** The one that was first most often, and the samples in which it was. */
   readonly signal?: string;
+  readonly wins: readonly Sample[];
   readonly sentence: string;
 }
 
 const detection = z.object({
+  fault: z.string().default(''),
   nemesis: z.string(),
   injectedAt: z.number(),
   first: z.array(z.string()),
   firstMs: z.number().nullable(),
+  customerMs: z.number().nullish(),
 });
 type Detection = z.infer<typeof detection>;
 
@@ -37,11 +55,11 @@ export function firstSignalsIn({ verdict, evidence }: ReportInput): readonly Fir
   const kinds = Map.groupBy(burstsOf(detections), (burst) =>
     listOf([...new Set(burst.map(({ nemesis }) => nemesis))].sort()),
   );
-  const judged = [...kinds].map(([kind, bursts]) => firstSignalOf(kind, bursts));
-  // Only the first lane samples signals.
+  const judged = [...kinds].map(([kind, bursts]) => firstSignalOf(kind, bursts.map(sampleOf)));
+  // Only the signals of the first lane are compared.
   const unsampled = [...new Set(faultsOfWhole(evidence).map(({ nemesis }) => nemesis))]
     .filter((nemesis) => !detections.some((one) => one.nemesis === nemesis))
-    .map((kind) => ({ kind, times: 0, caught: 0, sentence: `${kind}: no signal was sampled during it.` }));
+    .map((kind) => ({ ...firstSignalOf(kind, []), sentence: `${kind}: no signal was sampled during it.` }));
   return [...judged.sort((a, b) => b.caught / b.times - a.caught / a.times), ...unsampled];
 }
 
@@ -55,24 +73,39 @@ function burstsOf(detections: readonly Detection[]): readonly (readonly Detectio
   return bursts;
 }
 
-/** The first signals, each with the time since the burst began. */
-function alarmsOf(burst: readonly Detection[]): readonly { readonly name: string; readonly afterNs: number }[] {
-  const raisedAt = ({ injectedAt, firstMs }: Detection): number =>
-    injectedAt + 1e6 * (firstMs ?? Number.POSITIVE_INFINITY);
-  const soonest = minOf(burst.map(raisedAt));
-  const names = burst.flatMap((one) => (raisedAt(one) === soonest ? one.first.map(signalName) : []));
-  return [...new Set(names)].map((name) => ({ name, afterNs: soonest - (burst[0]?.injectedAt ?? 0) }));
+function sampleOf(burst: readonly Detection[]): Sample {
+  const injectedAt = burst[0]?.injectedAt ?? 0;
+  const after = (one: Detection, ms: number | null | undefined): number =>
+    one.injectedAt - injectedAt + 1e6 * (ms ?? Number.POSITIVE_INFINITY);
+  const alarmNs = minOf(burst.map((one) => after(one, one.firstMs)));
+  return {
+    faults: burst.map(({ fault }) => fault),
+    injectedAt,
+    first: [...new Set(burst.flatMap((one) => (after(one, one.firstMs) === alarmNs ? one.first : [])))],
+    alarmNs,
+    customerNs: minOf(burst.map((one) => after(one, one.customerMs))),
+  };
 }
 
-function firstSignalOf(kind: string, bursts: readonly (readonly Detection[])[]): FirstSignal {
-  const alarms = bursts.map(alarmsOf);
-  const counts = { kind, times: bursts.length, caught: alarms.filter(({ length }) => length > 0).length };
-  const [best] = [...Map.groupBy(alarms.flat(), ({ name }) => name)].sort(([, a], [, b]) => b.length - a.length);
-  if (best === undefined) return { ...counts, sentence: `${kind}: no signal would have caught it.` };
-  const [signal, wins] = best;
-  const median = wins.map(({ afterNs }) => afterNs).sort((a, b) => a - b)[wins.length >> 1] ?? 0;
-  const share = counts.times === 1 ? 'it' : `${wins.length} of ${counts.times}`;
-  const missed = counts.caught === counts.times ? '' : `; ${counts.times - counts.caught} raised no alarm`;
-  const sentence = `${kind}: ${signal} would have caught ${share} first, after ${formatLatency(median)}${missed}.`;
-  return { ...counts, signal, sentence };
+/** The median of those that have such a time. */
+export function medianOf(samples: readonly Sample[], time: 'alarmNs' | 'customerNs'): number | undefined {
+  const times = samples.map((one) => one[time]).filter(Number.isFinite);
+  return times.sort((a, b) => a - b)[times.length >> 1];
+}
+
+function firstSignalOf(kind: string, samples: readonly Sample[]): FirstSignal {
+  const [times, caught] = [samples.length, samples.filter(({ first }) => first.length > 0).length];
+  const [best] = [...new Set(samples.flatMap(({ first }) => first.map(signalName)))]
+    .map((signal) => {
+      const wins = samples.filter(({ first }) => first.map(signalName).includes(signal));
+      return { signal, wins, afterNs: medianOf(wins, 'alarmNs') ?? 0 };
+    })
+    .sort((a, b) => b.wins.length - a.wins.length || a.afterNs - b.afterNs);
+  const common = { kind, samples, times, caught };
+  if (best === undefined) return { ...common, wins: [], sentence: `${kind}: no signal would have caught it.` };
+  const { signal, wins, afterNs } = best;
+  const share = times === 1 ? '' : ` in ${wins.length} of ${times} samples`;
+  const missed = caught === times ? '' : `; ${times - caught} raised no alarm`;
+  const sentence = `${kind}: ${signal} would have caught it first${share}, after ${formatLatency(afterNs)}${missed}.`;
+  return { ...common, signal, wins, sentence };
 }

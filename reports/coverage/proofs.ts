@@ -58,7 +58,10 @@ const claims: readonly Claim[] = [
         : checkers['effects']
           ? 'No effect was lost or doubled'
           : 'No check of a journey failed';
-      return { state: 'held', summary: `${what} under ${countsByNemesis(hit)}${exceptAccepted(evidence.effects)}.` };
+      const faults = faultsOfWhole(evidence).filter(
+        ({ nemesis, proofs }) => hit.some((entry) => entry.nemesis === nemesis) && proofs.every(({ holds }) => holds),
+      );
+      return { state: 'held', summary: `${what} under ${countsByNemesis(faults)}${exceptAccepted(evidence.effects)}.` };
     },
   },
   {
@@ -95,7 +98,7 @@ function judge(claim: Claim, entries: readonly CoverageEntry[], input: ReportInp
   const hit = inState(entries, 'hit');
   const missed = inState(entries, 'not hit').length;
   const leftOut = inState(entries, 'left out');
-  if (missed > 0) return unknown(`${missed} of ${plural(missed + hit.length, 'fault')} did not hit.`);
+  if (missed > 0) return unknown(`${missed} of ${plural(missed + hit.length, 'trial')} did not hit.`);
   if (entries.length === 0) return unknown('The plan has no fault that tests it.');
   if (hit.length === 0) {
     if (leftOut.length > 0) return unknown(reasonsOf(leftOut).join(' '));
@@ -184,7 +187,7 @@ function firstSignal(input: ReportInput): Outcome {
   if (winners.length === 0) return unknown('No signal without false alarms would have caught a fault.');
   const missed = kinds.flatMap(({ kind, times, caught }) => {
     if (caught === times) return [];
-    return caught === 0 ? kind : `${times - caught} of ${times} × ${kind}`;
+    return caught === 0 ? kind : `${kind} in ${times - caught} of ${times} samples`;
   });
   const unsampled = kinds.flatMap(({ kind, times }) => (times === 0 ? kind : []));
   const parts = { First: winners, 'No alarm': missed, 'Not sampled': unsampled };

@@ -61,7 +61,7 @@ export function coverageIn({ evidence: { coverage } }: ReportInput): CoverageTab
   const hit = inState(entries, 'hit').length;
   const planned = hit + inState(entries, 'not hit').length;
   const leftOut = rows.length < seams.size ? `; ${plural(seams.size - rows.length, 'seam')} left out` : '';
-  const headline = `${formatCount(hit)} of ${plural(planned, 'fault')} of the plan hit${leftOut}`;
+  const headline = `${formatCount(hit)} of ${plural(planned, 'trial')} of the plan hit${leftOut}`;
   return { hit, planned, headline, nemeses, rows, reasons: reasonsOf(entries) };
 }
 

@@ -10,6 +10,7 @@ import { thinned } from '../html/lanes/signals.ts';
 import { breakable, html, type Markup } from '../html/markup.ts';
 import type { ReportModel } from '../html/model.ts';
 import { prose } from '../html/prose.ts';
+import { firstPartOf } from '../text/first-part.ts';
 import { formatCount, formatLatency } from '../text/format.ts';
 import { exhibit } from './exhibit.ts';
 
@@ -44,7 +45,7 @@ export async function dashboard({ input, time }: ReportModel): Promise<Markup | 
   const sentences = firstSignalsIn(input).map(({ sentence }) => html`<li>${prose(sentence)}</li>`);
   return exhibit(
     'dashboard',
-    'The dashboard',
+    `The dashboard${firstPartOf(input.evidence)}`,
     'One copy of the system over the whole run, as its proxies saw it. Faults are shaded.',
     html`<div class="tiles">${open}</div>${more.length === 0 ? undefined : html`<details><summary class="small">${more.length} more, with lower peaks</summary><div class="tiles">${more}</div></details>`}
 ${sentences.length === 0 ? undefined : html`<ul class="small">${sentences}</ul>`}`,

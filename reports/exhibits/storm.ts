@@ -9,6 +9,7 @@ import { customersLane, hasRetries, linkLane, retriesKey } from '../html/lanes/l
 import { key } from '../html/lanes/signs.ts';
 import { html, type Markup } from '../html/markup.ts';
 import { frameOf, type ReportModel } from '../html/model.ts';
+import { firstPartOf } from '../text/first-part.ts';
 import { exhibit } from './exhibit.ts';
 
 /** Of the usual load before and behind it. */
@@ -40,7 +41,7 @@ export async function worstStorm({ input }: ReportModel): Promise<Markup | undef
   const areThereOthers = coverage?.faultsOfParts?.some(({ nemesis }) => nemesis === storm.nemesis);
   return exhibit(
     'worst-storm',
-    areThereOthers ? 'A storm' : 'The worst storm',
+    `The worst storm${areThereOthers ? firstPartOf(input.evidence) : ''}`,
     `Under ${stormInWords(facts)}, ${worst.link.from} → ${worst.link.to} got ${Number(factor).toFixed(1)} times its usual requests; ${allowed}. ${recovery}.`,
     html`<div class="lanes links">${await Promise.all(lanes.map((lane) => drawLane(lane, frame)))}${timeRow(frame)}</div>
 ${key([

@@ -6,7 +6,7 @@ import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { loadProofs, loadRules } from '../../harness/registry.ts';
 import { barriersIn } from '../test-support/accessible.ts';
-import { findBrowser, launchBrowser } from '../test-support/browser.ts';
+import { coveredLabels, findBrowser, launchBrowser } from '../test-support/browser.ts';
 import { chargedTwice } from '../test-support/checkout.ts';
 import { fixtureInput } from '../test-support/fixture.ts';
 import { collectingOutput, hostile } from '../test-support/small.ts';
@@ -121,11 +121,10 @@ describe.skipIf(executable === undefined)('the HTML report in a browser', () => 
     },
   );
 
-  it('shows the labels of the latency above its dots', async () => {
-    const { page } = await open({ viewport: { width: 390, height: 844 } });
-    const [dots, labels] = [page.locator('#lanes canvas.over'), page.locator('#lanes canvas.over + svg')];
-    expect(await labels.locator('text').allTextContents()).toContain('100 ms');
-    expect(await labels.boundingBox()).toEqual(await dots.boundingBox());
+  it('keeps the labels of the latency off its dots, also when zoomed', async () => {
+    const { page } = await open({ viewport: { width: 390, height: 844 } }, '#t=14-30');
+    expect(await page.locator('#lanes text').allTextContents()).toContain('100 ms');
+    expect(await coveredLabels(page)).toEqual([]);
     await page.context().close();
   });
 

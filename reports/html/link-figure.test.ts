@@ -44,7 +44,7 @@ it.each([
   const storms = smallResult({ verdict, summary, evidence: [{ kind, summary, data: { from: 'api', to: 'down' } }] });
   const top = topOf(await pageOf(links, { effects: smallResult(), storms }));
   expect(calleesIn(top)).toEqual(['down']);
-  expect(top).toContain('20 of 40 served');
+  expect(top).toContain('50.0 % served');
   expect(top).toContain('About the storm');
 });
 

@@ -20,8 +20,6 @@ export interface ReportModel {
 }
 
 const maxBins = 160;
-/** Space on the left for the labels of the vertical axes, as a share of the width. */
-const labelShare = 0.055;
 
 export function reportModel(input: ReportInput, rules: Rules): ReportModel {
   const { evidence } = input;
@@ -31,13 +29,7 @@ export function reportModel(input: ReportInput, rules: Rules): ReportModel {
     story: tellRun(input, rules),
     operations: clientOperations(evidence.history),
     links: axis === undefined ? [] : rankedLinks(input, axis),
-    time:
-      axis === undefined
-        ? undefined
-        : {
-            axis,
-            frame: frameOf(input, (axis.fromNs - labelShare * (axis.toNs - axis.fromNs)) / second, axis.toNs / second),
-          },
+    time: axis && { axis, frame: frameOf(input, axis.fromNs / second, axis.toNs / second) },
   };
 }
 

@@ -12,6 +12,7 @@ import { shortContradiction } from '../linearizability/figure.ts';
 import { featuredFigure } from '../sequence/figure.ts';
 import { type Featured, featuredIn } from '../sequence/index.ts';
 import type { Rules } from '../story/index.ts';
+import { firstPartOf } from '../text/first-part.ts';
 import { formatDate, plural } from '../text/format.ts';
 import { describeThreshold } from '../text/threshold.ts';
 import type { ReportInput } from '../types.ts';
@@ -91,7 +92,10 @@ async function loadContent(input: ReportInput, proofs: readonly Proof[], rules: 
   const picture = onTop ?? stormFigure ?? (timeFirst ? figure : ofWorst);
   // The figure over time has a lane for the worst link.
   const worstLink = timeFirst || (onTop ?? stormFigure ?? load?.worst) ? undefined : await worstLinkStrip(model);
-  const top = firstScreen(model, load, html`${worstLink}${picture}${featured && featuredFigure(featured)}`);
+  const part = firstPartOf(input.evidence);
+  const isOverTime = (worstLink ?? stormFigure ?? (timeFirst ? figure : undefined)) !== undefined;
+  const heading = part && isOverTime ? html`<h2 class="next">The load over time${part}</h2>` : undefined;
+  const pictures = html`${heading}${worstLink}${picture}${featured && featuredFigure(featured)}`;
   const examples = {
     id: 'examples',
     link: 'Examples',
@@ -101,6 +105,11 @@ async function loadContent(input: ReportInput, proofs: readonly Proof[], rules: 
   const all = load
     ? [findingsSection(load), examples, learnedSection(load), ...sections.toSpliced(-1, 0, notesSection(load))]
     : sections;
+  // Users' text has its quotes escaped, so it can't pass for an attribute.
+  const has = (id: string): boolean =>
+    String(pictures).includes(` id="${id}"`) ||
+    all.some(({ id: own, body }) => body !== undefined && (own === id || String(body).includes(` id="${id}"`)));
+  const top = firstScreen(model, load, pictures, has);
   return { headline: model.story.headline, top, sections: all, data: timeData(whole) ?? {} };
 }
 
@@ -110,7 +119,12 @@ function isAboutStorm({ input, story }: ReportModel, load: LoadView | undefined)
   return input.verdict.checkers['storms'] !== undefined && (checker === 'storms' || checker === 'recovery');
 }
 
-function firstScreen({ input, story }: ReportModel, load: LoadView | undefined, pictures: Markup): Markup {
+function firstScreen(
+  { input, story }: ReportModel,
+  load: LoadView | undefined,
+  pictures: Markup,
+  has: (id: string) => boolean,
+): Markup {
   const { verdict } = input.verdict;
   const { headline, when, explanation, doubts, figures } = story;
   const proofs = proofsIn(input);
@@ -122,10 +136,10 @@ function firstScreen({ input, story }: ReportModel, load: LoadView | undefined, 
   return html`<p class="verdict is-${verdict}">${mark(verdict)}<b>${verdictWords[verdict]}${scopeOf(input)}</b> <span>${prose(reason)}</span></p>
 <h1>${isList ? `What went wrong${load.findings.length < 2 ? '' : ', worst first'}` : prose(headline)}</h1>
 ${explanation === undefined ? undefined : html`<p class="lead">${prose(explanation)}</p>`}
-${load && findingList(load)}${proofs && proofList(proofs)}${pictures}
+${load && findingList(load)}${proofs && proofList(proofs, has)}${pictures}
 ${verdict === 'valid' ? undefined : html`<h2 class="next">See it again</h2>${command(input.run.replayCommand)}`}
 <p class="small quiet under">${isList ? '' : totalsOf(story, load)}${figures}</p>
-${crossed(input)}${doubts.length === 0 ? undefined : html`<ul class="doubts small">${doubts.slice(0, 3).map(doubt)}</ul>`}
+${crossed(input)}${doubts.length === 0 ? undefined : html`<h2 class="next">What wasn’t tested, and other remarks</h2><ul class="doubts small">${doubts.slice(0, 3).map(doubt)}</ul>`}
 ${doubts.length <= 3 ? undefined : html`<details><summary>${plural(doubts.length - 3, 'more remark')}</summary><ul class="doubts small">${doubts.slice(3).map(doubt)}</ul></details>`}`;
 }
 

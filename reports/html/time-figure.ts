@@ -79,7 +79,7 @@ export function aroundViolation(atNs: number): string {
 
 export function aroundFault({ from, to }: { readonly from: number; readonly to: number }): string {
   const margin = Math.max(0.3, (to - from) * 0.2);
-  return `${Math.max(0, from - margin).toFixed(2)}-${(to + margin).toFixed(2)}`;
+  return `${Math.max(0, from - margin).toFixed(3)}-${(to + margin).toFixed(3)}`;
 }
 
 /** What the script needs to zoom. */
@@ -90,7 +90,7 @@ export function timeData(model: ReportModel): object | undefined {
   const { packed, omitted } = packOperations(model);
   return {
     span: [frame.from, frame.to],
-    faults: frame.faults.map(({ name, from, to }) => [name, from, to]),
+    faults: frame.faults.map((fault) => [fault.name, fault.from, fault.to, aroundFault(fault)]),
     load: loadOverTime(operations, axis),
     operations: packed,
     ...(omitted === 0

@@ -3,9 +3,10 @@
  * see a trend.
  */
 import { z } from 'zod';
+import { faultsOfWhole } from '../../core/evidence/coverage.ts';
 import { defined } from '../../core/util/defined.ts';
-import { nearestRank, sortedLatencies } from '../aggregate/latency.ts';
-import { clientOperations } from '../aggregate/operations.ts';
+import { mergedLatencies, nearestRank, sortedLatencies } from '../aggregate/latency.ts';
+import { clientOperations, operationsOfWhole } from '../aggregate/operations.ts';
 import { besideFindings, explorationIn, loadViewIn } from '../exploration/index.ts';
 import { type Rules, tellRun } from '../story/index.ts';
 import type { ReportInput } from '../types.ts';
@@ -42,11 +43,12 @@ export type RunEntry = z.infer<typeof runEntrySchema>;
 export function runEntry(input: ReportInput, rules: Rules): RunEntry {
   const { run, verdict, evidence } = input;
   const story = tellRun(input, rules);
-  const operations = clientOperations(evidence.history);
-  const [latencies = new Float64Array()] = sortedLatencies(operations, 1, (position) =>
-    operations.outcomeOf[position] === 0 ? 0 : -1,
+  const all = operationsOfWhole(evidence, clientOperations(evidence.history)).map(({ operations }) => operations);
+  const latencies = mergedLatencies(
+    all.flatMap((one) => sortedLatencies(one, 1, (position) => (one.outcomeOf[position] === 0 ? 0 : -1))),
   );
-  const served = operations.served.subarray(0, operations.count).reduce((sum, one) => sum + one, 0);
+  const count = all.reduce((sum, one) => sum + one.count, 0);
+  const served = all.reduce((sum, one) => sum + one.served.filter(Boolean).length, 0);
   const trials = evidence.exploration?.trials.filter(({ status }) => status === 'made').length;
   return {
     schemaVersion: 1,
@@ -58,12 +60,12 @@ export function runEntry(input: ReportInput, rules: Rules): RunEntry {
     workload: run.workload,
     ...defined({ target: run.target, bug: run.bug, trials }),
     nemeses: run.nemeses.filter((nemesis) => nemesis !== 'none'),
-    faults: evidence.faults.length,
+    faults: faultsOfWhole(evidence).length,
     seed: run.seed,
     violations: story.violationCount,
     operations: Object.values(run.stats.ops).reduce((sum, { ok, fail, info }) => sum + ok + fail + info, 0),
     perSecond: Math.round(run.stats.opsPerSecond * 10) / 10,
-    served: operations.count === 0 ? servedIn(verdict) : Math.round((served / operations.count) * 1e4) / 1e4,
+    served: count === 0 ? servedIn(verdict) : Math.round((served / count) * 1e4) / 1e4,
     p99Ms: nearestRank(latencies, 0.99),
     exitCode: run.exitCode,
     replayCommand: run.replayCommand,

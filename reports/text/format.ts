@@ -159,6 +159,9 @@ export function firstSentence(text: string): string {
   return first;
 }
 
+/** Each keeps its full stop. */
+export const sentencesOf = (text: string): readonly string[] => text.split(/(?<=[^\s.]\.)\s+(?=[\p{Lu}\d])/u);
+
 /** Quotes a word for a POSIX shell, if it needs quotes. */
 export function shellWord(word: string): string {
   return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;

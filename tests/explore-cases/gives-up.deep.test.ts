@@ -11,7 +11,7 @@ import { patient } from './support/project.ts';
 describe.runIf(hasOwnNetworksAnd('psql'))('a caller that gives up', patient, () => {
   it('passes with its compensation if the refund keeps its key', async () => {
     const { code, stdout } = await givingUp('usual', atRefund);
-    expect(stdout).toMatch(/2 of 2 faults of the plan hit.*1 finding: 1 compensated/);
+    expect(stdout).toMatch(/2 of 2 trials of the plan hit.*1 finding: 1 compensated/);
     expect(code, stdout).toBe(0);
   });
 

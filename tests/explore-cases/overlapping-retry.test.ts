@@ -15,7 +15,7 @@ describe.runIf(hasOwnNetworksAnd('psql'))('a retry that overlaps its first try',
     const { code, stdout } = await project.test({ command, horizon: '2s', failFast: true, more: ['--skip', 'race'] });
     const text = stdout.replace(/\s+/g, ' ');
     expect(text).toMatch(/DOUBLED.*INSERT payments \(payments → db\) is slow, and the caller of payments tries again/);
-    expect([code, Number(/(\d+) of \d+ faults of the plan hit/.exec(text)?.[1]) <= 20]).toEqual([1, true]);
+    expect([code, Number(/(\d+) of \d+ trials of the plan hit/.exec(text)?.[1]) <= 20]).toEqual([1, true]);
 
     const [, options] = /await run\((.*)\);/.exec(stdout) ?? [];
     expect(options).toContain('overlapping-retry payments>db INSERT payments');

@@ -68,7 +68,7 @@ describe.runIf(hasOwnNetworksAnd('psql', 'curl'))('a service whose health check 
       options: { FIX: fix },
       more: ['--nemesis', 'lost-response:to=db,lost-request:to=db', '--rate', '2', '--recover-within', '4'],
     });
-    expect(stdout).toMatch(/\b(\d+) of \1 faults of the plan hit/);
+    expect(stdout).toMatch(/\b(\d+) of \1 trials of the plan hit/);
     expect(stdout.replace(/\s+/g, ' ')).toContain(text);
     expect(code, stdout).toBe(expected);
   });

@@ -16,7 +16,7 @@ export function summarize(run: Run, { thresholds, exitCode, busyMachine }: Judge
   const asides = run.remarks.all.flatMap(({ text, isAside }) => (isAside ? text : []));
   return {
     ...identify(run),
-    stats: statsOf(run),
+    stats: sumOfStats([statsOf(run), ...(run.seen.statsOfLanes ?? [])]),
     thresholds,
     remarks: [...(busyMachine === undefined ? [] : [busyMachine]), ...run.remarks.all.map(({ text }) => text)],
     ...(asides.length > 0 && { asides }),
@@ -65,6 +65,17 @@ function statsOf({ config, plan, windows, recorder, seen }: Run): RunSummary['st
     (seen.coverage ? loadedNs : Math.min(plannedMs * 1e6, loadedNs)) + to - from,
     seen.stats?.missed ?? 0,
   );
+}
+
+/** Lanes and shards run side by side, so their rates add up too. */
+export function sumOfStats(all: readonly RunSummary['stats'][]): RunSummary['stats'] {
+  const ops = new Map<string, OutcomeCounts>();
+  for (const [f, { ok, fail, info }] of all.flatMap((one) => Object.entries(one.ops))) {
+    const before = ops.get(f) ?? { ok: 0, fail: 0, info: 0 };
+    ops.set(f, { ok: before.ok + ok, fail: before.fail + fail, info: before.info + info });
+  }
+  const sum = (name: 'opsPerSecond' | 'missed'): number => all.reduce((total, one) => total + one[name], 0);
+  return { ops: Object.fromEntries(ops), opsPerSecond: sum('opsPerSecond'), missed: sum('missed') };
 }
 
 export function countOperations(history: readonly Operation[], loadedNs: number, missed: number): RunSummary['stats'] {

@@ -30,6 +30,7 @@ export const runFiles = {
   effects: 'effects.json',
   coverage: 'coverage.json',
   linkLoad: 'links.json',
+  parts: 'parts.json',
   /** An exploration has it in place of `effects`. */
   exploration: 'exploration.json',
   /** The journal, written line by line: of an exploration, and of a run under load. */

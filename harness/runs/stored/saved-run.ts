@@ -19,6 +19,7 @@ import type {
 import { type RunVerdict, readHistory, readJsonLines } from '../../../core/history/index.ts';
 import type { Secrets } from '../../../core/secrets/index.ts';
 import { defined } from '../../../core/util/defined.ts';
+import { messageOf } from '../../../core/util/message-of.ts';
 import type { SchedulePlan } from '../../../nemesis/index.ts';
 import type { ReportInput, RunSummary } from '../../../reports/index.ts';
 import { isTargetFile, type ResolvedConfig, resolvedConfigSchema, UsageError } from '../../config/index.ts';
@@ -64,7 +65,7 @@ export async function saveRun({ config, report }: FinishedRun, secrets = secrets
   // Indentation would double the size of a large final state.
   if (evidence.ledger !== undefined)
     await writeFile(file(runFiles.ledger), asJson(evidence.ledger, isLongRun(config) ? 0 : 2));
-  for (const part of ['journeys', 'linkLoad', 'coverage'] as const)
+  for (const part of ['journeys', 'linkLoad', 'coverage', 'parts'] as const)
     if (evidence[part] !== undefined) await writeFile(file(runFiles[part]), asJson(evidence[part], 0));
   for (const part of ['effects', 'exploration'] as const)
     if (evidence[part] !== undefined) await writeFile(file(runFiles[part]), asJson(versioned(evidence[part]), 0));
@@ -106,7 +107,7 @@ export async function readRun(
     const control = bug && { bug, ...(await recordsIn(file(runFiles.control), { nodes: [] })) };
     const lines = async <T>(name: string) =>
       existsSync(file(name)) ? (await readJsonLines(file(name), (value) => value as T)).values : [];
-    const optional = async (part: 'ledger' | 'journeys' | 'linkLoad' | 'coverage'): Promise<object> =>
+    const optional = async (part: 'ledger' | 'journeys' | 'linkLoad' | 'coverage' | 'parts'): Promise<object> =>
       existsSync(file(runFiles[part])) ? { [part]: await readJson(file(runFiles[part])) } : {};
     return {
       config,
@@ -124,6 +125,7 @@ export async function readRun(
           ...(await optional('journeys')),
           ...(await optional('linkLoad')),
           ...(await optional('coverage')),
+          ...(await optional('parts')),
           ...defined({ effects: readEffects(directory), exploration: readExploration(directory) }),
           ...(control && { control }),
         }),
@@ -243,12 +245,13 @@ async function unlessUnreadable<T>(directory: string, read: () => Promise<T>): P
     return await read();
   } catch (cause) {
     if (cause instanceof UsageError) throw cause;
+    const { code, path: file } = cause as NodeJS.ErrnoException;
     const reason =
       cause instanceof z.ZodError
         ? z.prettifyError(cause).split('\n')[0]
-        : cause instanceof Error
-          ? cause.message
-          : String(cause);
+        : code === 'ENOENT' && file !== undefined
+          ? `${path.relative(directory, file)} is missing`
+          : messageOf(cause);
     throw new UsageError(
       {
         code: 'run-unreadable',

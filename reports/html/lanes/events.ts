@@ -7,8 +7,12 @@ import { type FaultSpan, type Frame, percent, place, shades } from './frame.ts';
 import { laneRow } from './lane.ts';
 import { crossAt } from './signs.ts';
 
-const heightPx = 30;
+const heightPx = 32;
+/** Labels stand above this line, and marks below it. */
+const marksFromPx = 16;
 const maxRows = 6;
+/** Enough for those of `--nemesis all`. */
+const maxKinds = 10;
 
 /** One row for each node that was hit, or for each kind of fault if there are more nodes. */
 export function faultRows(frame: Frame): readonly Markup[] {
@@ -25,7 +29,7 @@ export function faultRows(frame: Frame): readonly Markup[] {
         own: faults.filter((fault) => fault.targets.includes(target)),
         name: kindOf,
       }))
-    : kinds.length <= maxRows
+    : kinds.length <= maxKinds
       ? kinds.map((kind) => ({ title: kind, own: faults.filter(({ nemesis }) => nemesis === kind), name: targetsOf }))
       : [{ title: 'Faults', own: faults, name: kindOf }];
   return rows.map(({ title, own, name }) => rowOf(frame, title, own, name));
@@ -42,7 +46,14 @@ export function faultRow(frame: Frame): Markup | undefined {
   return html`<p class="small keys">${legend}</p>${rowOf(frame, 'Faults', faults, numberOf)}`;
 }
 
-function rowOf(frame: Frame, title: string, own: readonly FaultSpan[], name: (fault: FaultSpan) => string): Markup {
+export function rowOf(
+  frame: Frame,
+  title: string,
+  own: readonly FaultSpan[],
+  name: (fault: FaultSpan) => string,
+): Markup {
+  const named = own.map((fault) => ({ ...fault, text: name(fault) }));
+  const isCrowded = own.length > labelledFaults && named.some(({ text }) => text.length > 2);
   return laneRow(
     {
       title,
@@ -52,38 +63,48 @@ function rowOf(frame: Frame, title: string, own: readonly FaultSpan[], name: (fa
         .map((fault) => fault.name)
         .join(', ')}`,
     },
-    html`${own.map((fault) => html`<rect class="hatch" ${place(frame, fault.from, fault.to)} y="0" height="${heightPx}"/>`)}${labels(frame, own, name)}`,
+    html`${own.map((fault) => faultMark(frame, fault))}${labels(frame, 'strong', isCrowded ? [] : named)}`,
   );
 }
 
+/** A fault of a millisecond has no area, so a stroke marks the start of each. */
+function faultMark(frame: Frame, fault: FaultSpan): Markup {
+  const band = html`y="${marksFromPx}" height="${heightPx - marksFromPx}"`;
+  return html`<rect class="hatch" ${place(frame, fault.from, fault.to)} ${band}/><rect class="onset" data-fault="${frame.faults.indexOf(fault)}" ${place(frame, fault.from)} width="2" ${band}/>`;
+}
+
 const kindOf = ({ nemesis, label }: FaultSpan): string => label ?? nemesis;
-const targetsOf = ({ targets }: FaultSpan): string => targets.slice(0, 2).join(', ');
+const targetsOf = ({ label, targets }: FaultSpan): string => label ?? targets.slice(0, 2).join(', ');
 
 /**
  * A label needs this much of the width for each of its characters. Without the space, it is left out: the list of
  * faults has it too.
  */
-const shareOfCharacter = { wide: 0.0085, phone: 0.024 };
+const shareOfCharacter = { wide: 0.0105, phone: 0.026 };
 /** With more faults in a row, labels would cover them, unless they are numbers. */
 const labelledFaults = 8;
 
-function labels(frame: Frame, faults: readonly FaultSpan[], name: (fault: FaultSpan) => string): readonly Markup[] {
-  if (faults.length > labelledFaults && faults.some((fault) => name(fault).length > 2)) return [];
-  const middleOf = (fault: FaultSpan): number => (Math.max(fault.from, frame.from) + Math.min(fault.to, frame.to)) / 2;
-  const withRoom = (among: readonly FaultSpan[], share: number): readonly FaultSpan[] => {
+interface Label extends Pick<FaultSpan, 'from' | 'to'> {
+  readonly text: string;
+}
+
+function labels(frame: Frame, tone: 'strong' | 'bad', all: readonly Label[]): readonly Markup[] {
+  const middleOf = ({ from, to }: Label): number => (Math.max(from, frame.from) + Math.min(to, frame.to)) / 2;
+  const withRoom = (among: readonly Label[], share: number): readonly Label[] => {
     let occupied = frame.from;
-    return among.filter((fault) => {
-      const half = (name(fault).length * share * (frame.to - frame.from)) / 2;
-      if (half === 0 || middleOf(fault) - half < occupied || middleOf(fault) + half > frame.to) return false;
-      occupied = middleOf(fault) + half;
+    return among.filter((label) => {
+      // With a space, or 1 and 2 would read as 12.
+      const half = ((label.text.length + 1) * share * (frame.to - frame.from)) / 2;
+      if (label.text === '' || middleOf(label) - half < occupied || middleOf(label) + half > frame.to) return false;
+      occupied = middleOf(label) + half;
       return true;
     });
   };
-  const shown = withRoom(faults, shareOfCharacter.wide);
+  const shown = withRoom(all, shareOfCharacter.wide);
   const onPhone = withRoom(shown, shareOfCharacter.phone);
   return shown.map(
-    (fault) =>
-      html`<text class="halo strong${onPhone.includes(fault) ? '' : ' needs-room'}" data-a="${fault.from.toFixed(2)}" data-b="${fault.to.toFixed(2)}" x="${percent(frame, middleOf(fault))}" text-anchor="middle" y="19">${name(fault)}</text>`,
+    (label) =>
+      html`<text class="${tone}${onPhone.includes(label) ? '' : ' needs-room'}" data-a="${label.from.toFixed(3)}" data-b="${label.to.toFixed(3)}" x="${percent(frame, middleOf(label))}" text-anchor="middle" y="12">${label.text}</text>`,
   );
 }
 
@@ -103,16 +124,13 @@ export function violationRow(frame: Frame, groups: readonly ViolationGroup[]): M
       last.count += 1;
     }
   }
+  const crosses = clusters.map(({ first, last, count }) => {
+    const at = (first + last) / 2;
+    return { from: at, to: at, text: count === 1 ? '' : formatCount(count) };
+  });
   return laneRow(
     { title: 'Violations', heightPx, description: `${plural(times.length, 'violation')} over time` },
-    html`${shades(frame, heightPx)}${clusters.map(({ first, last, count }) => {
-      const at = (first + last) / 2;
-      return html`${crossAt(frame, at, heightPx / 2)}${
-        count === 1
-          ? undefined
-          : html`<svg ${place(frame, at)} overflow="visible" width="1" height="1"><text class="bad halo" x="9" y="19">${formatCount(count)}</text></svg>`
-      }`;
-    })}`,
+    html`${shades(frame, heightPx)}${crosses.map(({ from }) => crossAt(frame, from, (marksFromPx + heightPx) / 2))}${labels(frame, 'bad', crosses)}`,
   );
 }
 

@@ -58,8 +58,8 @@ export function timeRow(frame: Frame): Markup {
     { length: Math.max(0, Math.floor((frame.to - first) / step) + 1) },
     (_, position) => first + position * step,
   );
-  // Text at the edges would be cut off.
-  const shown = ticks.filter((at) => at >= 0 && at - frame.from > span * 0.02 && frame.to - at > span * 0.02);
+  // Text at the right edge would leave the page.
+  const shown = ticks.filter((at) => at >= 0 && frame.to - at > span * 0.06);
   return html`<div class="lane"><div class="lane-name"></div><svg class="plot axis" height="22" aria-hidden="true">${shown.map(
     (at) => html`<text ${place(frame, at)} y="15" class="q" text-anchor="middle">${timeText(at)}</text>`,
   )}</svg></div>`;

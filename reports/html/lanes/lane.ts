@@ -34,10 +34,10 @@ export interface Lane {
 }
 
 export async function drawLane(lane: Lane, frame: Frame): Promise<Markup> {
-  return laneRow(lane, html`${shades(frame, lane.heightPx)}${await graph(lane, frame)}`);
+  return laneRow(lane, html`${shades(frame, lane.heightPx)}${await graph(lane, frame)}`, scaleOf(lane));
 }
 
-/** The graph alone, for a cell of a table. */
+/** The graph alone, without its scale. */
 export async function graph(lane: Lane, frame: Frame): Promise<Markup> {
   const { heightPx, domain, kind = 'linear', layers, levels = [], points, isRedrawn } = lane;
   const scales: Scales = { span: [frame.from, frame.to], domain, kind, heightPx };
@@ -51,12 +51,17 @@ export async function graph(lane: Lane, frame: Frame): Promise<Markup> {
   const above = levels.filter(({ isUsual }) => isUsual).map(({ value }) => line('usual', value));
   return html`${below}<svg class="time"${isRedrawn === true ? html` data-low="${domain[0]}" data-high="${domain[1]}"` : undefined} viewBox="0 0 ${drawnWidth} ${heightPx}" preserveAspectRatio="none" width="100%" height="${heightPx}">${[
     ...outlines,
-  ].map(([name, outline]) => html`<path class="${name}" d="${outline}"/>`)}</svg>${above}${points}${levels.map(
-    ({ value, text }) =>
-      text === undefined
-        ? html``
-        : html`<text class="q halo" x="0" y="${Math.max(13, Number(y(value)) + 13).toFixed(1)}">${text}</text>`,
-  )}`;
+  ].map(([name, outline]) => html`<path class="${name}" d="${outline}"/>`)}</svg>${above}${points}`;
+}
+
+/** The texts of the levels stand beside the graph, where they cover nothing however the reader zooms. */
+function scaleOf({ levels = [], domain, kind = 'linear', heightPx }: Lane): Markup {
+  const texts = levels.flatMap(({ value, text }) =>
+    text === undefined
+      ? []
+      : html`<text class="q" x="88%" y="${yOf(value, { domain, kind, heightPx })}" dy="4" text-anchor="end">${text}</text>`,
+  );
+  return html`<svg class="scale" height="${heightPx}" aria-hidden="true">${texts}</svg>`;
 }
 
 export function laneRow(
@@ -69,11 +74,12 @@ export function laneRow(
     lines = {},
   }: Pick<Lane, 'id' | 'title' | 'note' | 'heightPx' | 'description' | 'lines'>,
   body: Markup,
+  scale?: Markup,
 ): Markup {
   const names = Object.entries(lines).map(
     ([layer, text]) =>
       html`<small class="line-key"><svg viewBox="0 0 20 8" aria-hidden="true"><path class="${layer}" d="M0 4H20"/></svg>${text}</small>`,
   );
-  return html`<div class="lane"${id === undefined ? undefined : html` id="${id}"`}><div class="lane-name">${title}${note === undefined ? undefined : html` <small>${breakable(note)}</small>`}${names}</div><svg class="plot" height="${heightPx}" role="img" aria-label="${description}">${body}</svg></div>
+  return html`<div class="lane"${id === undefined ? undefined : html` id="${id}"`}><div class="lane-name">${title}${note === undefined ? undefined : html` <small>${breakable(note)}</small>`}${names}</div>${scale}<svg class="plot" height="${heightPx}" role="img" aria-label="${description}">${body}</svg></div>
 `;
 }

@@ -44,7 +44,8 @@ export function customersLane(
   whole: Seconds = { from: 0, to: arrived.length },
 ): Lane {
   const all = ratesOf(axis, (sum) => sum(arrived));
-  const note = `${formatCount(sumIn(served, whole))} of ${formatCount(sumIn(arrived, whole))} served`;
+  // A count would be taken for that of the run, which has further lanes, and customers beside the load.
+  const note = `${formatShare(sumIn(served, whole), sumIn(arrived, whole))} served`;
   const top = peakOf(all) || 1;
   return {
     title: 'Customers',

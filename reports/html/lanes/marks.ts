@@ -71,7 +71,7 @@ function stepsOf(rows: readonly Mark[], scales: Scales): string {
 }
 
 /** Pixels from the top of the lane. */
-export function yOf(value: number, { domain: [low, high], kind, heightPx }: Scales): string {
+export function yOf(value: number, { domain: [low, high], kind, heightPx }: Omit<Scales, 'span'>): string {
   const share = kind === 'log' ? Math.log(value / low) / Math.log(high / low) : (value - low) / (high - low);
   return (Math.min(1, Math.max(0, share)) * (headroomPx - heightPx) + heightPx).toFixed(1);
 }

@@ -8,7 +8,6 @@ import { readSignals, type Signal } from '../../../checkers/signals/readings.ts'
 import { counted } from '../../../core/util/counted.ts';
 import { maxOf, minOf } from '../../../core/util/extremes.ts';
 import { second } from '../../aggregate/axis.ts';
-import { formatLatency } from '../../text/format.ts';
 import { signalWords } from '../../text/signals.ts';
 import type { ReportInput } from '../../types.ts';
 import { html } from '../markup.ts';
@@ -17,10 +16,7 @@ import type { Lane } from './lane.ts';
 import { triangleAt } from './signs.ts';
 
 const detection = z.object({
-  fault: z.string(),
   injectedAt: z.number(),
-  first: z.array(z.string()),
-  customerMs: z.number().nullable(),
   detectedMs: z.record(z.string(), z.number().nullable()),
 });
 const table = z.object({
@@ -35,9 +31,9 @@ const table = z.object({
   ),
 });
 
-export type Detection = z.infer<typeof detection>;
+type Detection = z.infer<typeof detection>;
 
-export interface JudgedSignal {
+interface JudgedSignal {
   readonly name: string;
   readonly threshold: number;
   /** Alarms while nothing was wrong. With one, nobody trusts the signal. */
@@ -87,7 +83,7 @@ export function signalLane(
   detections: readonly Detection[],
   frame: Frame,
   { heightPx, readings: most }: GraphSize,
-): Lane {
+): Lane & { readonly note: string } {
   const shown = thinned(
     readings.filter(({ time }) => time >= frame.from * second && time <= frame.to * second),
     most,
@@ -103,7 +99,7 @@ export function signalLane(
   return {
     title,
     note,
-    description: counted`${title} over time. It crossed its threshold during ${alarms.length} of ${detections.length} fault[s].`,
+    description: counted`${title} over time. It crossed its threshold after a fault ${alarms.length} time[s].`,
     heightPx,
     domain: [low, high > low ? high : low + 1],
     layers: [{ name: 'curve', shape: 'steps', rows: shown.map(({ time, value }) => ({ at: time / second, value })) }],
@@ -129,8 +125,4 @@ export function thinned(readings: Signal['readings'], most: number): Signal['rea
       .slice(group * size, (group + 1) * size)
       .reduce((highest, one) => (one.value > highest.value ? one : highest)),
   );
-}
-
-export function detectionText(ms: number | null | undefined): string {
-  return typeof ms === 'number' ? formatLatency(ms * 1e6) : '–';
 }

@@ -34,7 +34,7 @@ const swatches = {
   failing: html`<svg viewBox="0 0 12 12" aria-hidden="true"><rect class="failing" x="1" y="1" width="10" height="10"/></svg>`,
   retried: html`<svg viewBox="0 0 12 12" aria-hidden="true"><rect class="retried" width="12" height="12"/></svg>`,
   usual: html`<svg viewBox="0 0 12 12" aria-hidden="true"><path class="usual" d="M0 6H12"/></svg>`,
-  fault: html`<svg viewBox="0 0 12 12" aria-hidden="true"><rect class="hatch" width="12" height="12"/></svg>`,
+  fault: html`<svg viewBox="0 0 12 12" aria-hidden="true"><rect class="hatch" width="12" height="12"/><rect class="onset" width="2" height="12"/></svg>`,
   violation: html`<svg viewBox="-6 -6 12 12" aria-hidden="true"><path class="cross" d="${cross}"/></svg>`,
   signal: html`<svg viewBox="-6 -9 12 12" aria-hidden="true"><path class="hit" d="${triangle}"/></svg>`,
 } as const;

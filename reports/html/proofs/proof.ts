@@ -4,6 +4,8 @@ import type { Markup } from '../markup.ts';
 import type { ReportModel } from '../model.ts';
 
 export interface Proof {
+  /** The id of its element, for links to it. */
+  readonly id: string;
   readonly title: string;
   /** Returns `undefined` if the run has no evidence of such a situation. The proof is then left out. */
   render(model: ReportModel): Promise<Markup | undefined> | Markup | undefined;

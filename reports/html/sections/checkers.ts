@@ -2,7 +2,7 @@
 import type { RunEvidence } from '../../../core/evidence/index.ts';
 import type { CheckResult } from '../../../core/history/index.ts';
 import { checkersByVerdict, evidenceByKind } from '../../evidence.ts';
-import { formatCount, formatCounts, plural } from '../../text/format.ts';
+import { formatCount, formatCounts, plural, sentencesOf } from '../../text/format.ts';
 import { evidenceBlock } from '../evidence.ts';
 import { mark } from '../lanes/signs.ts';
 import { html, type Markup } from '../markup.ts';
@@ -39,8 +39,9 @@ ${
 
 function checker(name: string, result: CheckResult, run: RunEvidence): Markup {
   const evidence = evidenceByKind(result);
-  return html`<details class="checker"${result.verdict === 'unknown' ? html` open` : undefined}><summary>${mark(result.verdict, result.verdict)} <b>${name}</b> <span>${prose(result.summary)}</span></summary>
-<div class="body"><p class="quiet">${result.question}</p>
+  const [first = '', ...more] = sentencesOf(result.summary);
+  return html`<details class="checker"${result.verdict === 'unknown' ? html` open` : undefined}><summary>${mark(result.verdict, result.verdict)} <b>${name}</b> <span>${prose(first)}</span></summary>
+<div class="body">${more.map((sentence) => html`<p class="small">${prose(sentence)}</p>`)}<p class="quiet">${result.question}</p>
 <p class="small quiet">Examined: ${formatCounts(result.examined) || 'nothing'}.</p>
 ${evidence.slice(0, shownEvidence).map((one) => evidenceBlock(one, run))}${
   evidence.length > shownEvidence

@@ -1,17 +1,21 @@
 /**
  * What clients saw in each window of the run. It counts operations by the same rules as the checkers do.
  */
+import { faultsOfWhole } from '../../../core/evidence/coverage.ts';
 import { windowFigures } from '../../aggregate/windows.ts';
 import { formatCount, formatDuration, formatLatency, formatRate, formatShare } from '../../text/format.ts';
 import { html } from '../markup.ts';
 import type { ReportModel } from '../model.ts';
 import type { Section } from '../section.ts';
 
+const summed = 'The table adds up all lanes.';
+
 export const costSection: Section = {
   id: 'cost',
   link: 'What it cost',
-  title: ({ input }) => (input.evidence.faults.length === 0 ? 'What did clients see?' : 'What did the faults cost?'),
-  lead: outageSentence,
+  title: ({ input }) =>
+    faultsOfWhole(input.evidence).length === 0 ? 'What did clients see?' : 'What did the faults cost?',
+  lead: (model) => [outageSentence(model), model.input.evidence.parts && summed].filter(Boolean).join(' ') || undefined,
   build({ input: { evidence }, operations }) {
     const figures = windowFigures(evidence, operations).filter(({ ok, fail, info }) => ok + fail + info > 0);
     if (figures.length === 0) return undefined;
@@ -29,7 +33,7 @@ function outageSentence({ input }: ReportModel): string | undefined {
   const found = input.verdict.checkers['availability']?.evidence
     .map(({ data }) => data)
     .find((data) => typeof data?.['lengthMs'] === 'number');
-  const [lengthMs, fromNs] = [found?.['lengthMs'], found?.['fromNs']];
+  const { lengthMs, fromNs, part } = found ?? {};
   if (typeof lengthMs !== 'number' || typeof fromNs !== 'number' || lengthMs < 500) return undefined;
-  return `For ${formatDuration(lengthMs)}, from ${formatDuration(fromNs / 1e6)} on, no operation was served.`;
+  return `For ${formatDuration(lengthMs)}, from ${formatDuration(fromNs / 1e6)} on, no operation was served${typeof part === 'string' ? ` in ${part}` : ''}.`;
 }

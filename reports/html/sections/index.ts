@@ -1,5 +1,6 @@
 /** The sections below the first screen, in the order of the page. */
 import { coverageSection } from '../../coverage/page.ts';
+import { firstPartOf } from '../../text/first-part.ts';
 import type { Markup } from '../markup.ts';
 import type { Proof } from '../proofs/proof.ts';
 import type { Section } from '../section.ts';
@@ -16,7 +17,12 @@ import { violationsSection } from './violations.ts';
 export const sectionsWith = (proofs: readonly Proof[], figure: Markup | undefined): readonly Section[] => [
   violationsSection,
   coverageSection,
-  { id: 'time', link: 'Time', title: () => 'What happened when', build: () => figure },
+  {
+    id: 'time',
+    link: 'Time',
+    title: ({ input }) => `What happened when${firstPartOf(input.evidence)}`,
+    build: () => figure,
+  },
   linksSection,
   signalsSection,
   effortSection,

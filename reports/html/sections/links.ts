@@ -2,6 +2,7 @@
 import type { SignalSample } from '../../../core/evidence/index.ts';
 import { proxySignals } from '../../../core/evidence/signals.ts';
 import { second } from '../../aggregate/axis.ts';
+import { firstPartOf } from '../../text/first-part.ts';
 import { formatLatency } from '../../text/format.ts';
 import { backgroundLanes } from '../lanes/background.ts';
 import { linkLane, unbroken } from '../lanes/links.ts';
@@ -15,7 +16,7 @@ const lanesInFigure = 10;
 export const linksSection: Section = {
   id: 'links',
   link: 'Links',
-  title: () => 'The load on each link',
+  title: ({ input }) => `The load on each link${firstPartOf(input.evidence)}`,
   lead: () => 'Requests a second, the worst link first. The usual level is the mean before the first fault.',
   async build(model) {
     const { links, time, input } = model;

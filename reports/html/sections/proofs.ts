@@ -11,7 +11,9 @@ export const proofsSection = (proofs: readonly Proof[]): Section => ({
     const articles = await Promise.all(
       proofs.map(async (proof) => {
         const body = await proof.render(model);
-        return body === undefined ? [] : [html`<article class="proof"><h3>${proof.title}</h3>${body}</article>`];
+        return body === undefined
+          ? []
+          : [html`<article class="proof" id="${proof.id}"><h3>${proof.title}</h3>${body}</article>`];
       }),
     );
     const shown = articles.flat();

@@ -1,99 +1,105 @@
 /**
- * Which metric of the target or the proxies would have shown each fault first? A table of faults and signals, with a
- * graph of each signal.
+ * Which metric of the target or the proxies would have shown each fault first? A row for each kind of fault. Folded
+ * below it are the single faults, and a graph of each signal.
  */
 
-import { stormName, unservedBeforeFaults } from '../../story/index.ts';
-import { formatDuration, formatLatency } from '../../text/format.ts';
-import { signalWords } from '../../text/signals.ts';
-import { shades } from '../lanes/frame.ts';
-import { graph } from '../lanes/lane.ts';
-import { type Detection, detectionText, type JudgedSignal, judgedSignals, signalLane } from '../lanes/signals.ts';
+import { type FirstSignal, firstSignalsIn, medianOf, type Sample } from '../../coverage/first-signals.ts';
+import { faultName, stormName, unservedBeforeFaults } from '../../story/index.ts';
+import { firstPartOf } from '../../text/first-part.ts';
+import { formatDuration, formatLatency, plural } from '../../text/format.ts';
+import { signalName, signalWords } from '../../text/signals.ts';
+import { type Frame, shades, timeRow } from '../lanes/frame.ts';
+import { graph, laneRow } from '../lanes/lane.ts';
+import { type JudgedSignals, judgedSignals, signalLane } from '../lanes/signals.ts';
+import { key } from '../lanes/signs.ts';
 import { breakable, html, type Markup } from '../markup.ts';
 import type { ReportModel } from '../model.ts';
 import type { Section } from '../section.ts';
 
-const shownSignals = 12;
-/** With more faults, a column stands for all faults of one kind. */
-const faultColumns = 5;
+/** An hour has hundreds. */
+const samplesMax = 100;
+const linesMax = 3;
 const graphPx = 34;
 
 export const signalsSection: Section = {
   id: 'signals',
   link: 'Signals',
-  title: () => 'Which signal tells first?',
+  title: ({ input }) => `Which signal tells first?${firstPartOf(input.evidence)}`,
   lead: () =>
-    'Time from the start of a fault until the signal raised an alarm. For most, that takes two readings in a row beyond a threshold learned without faults. A dash means no new alarm.',
+    'The median time from the start of a fault until a signal raised an alarm. For most, that takes two readings in a row beyond a threshold learned without faults. A sample is one fault, or several that began together.',
   async build(model) {
-    const judged = judgedSignals(model.input);
-    const { time } = model;
-    if (judged === undefined || judged.signals.length === 0 || time === undefined) return undefined;
-    const columns = columnsOf(judged.detections, model);
-    const shown = judged.signals.slice(0, shownSignals);
-    const rows = await Promise.all(
-      shown.map(async (signal) => {
-        const lane = signalLane(signal, judged.detections, time.frame, { heightPx: graphPx, readings: 400 });
-        const drawn = html`<svg class="plot" height="${graphPx}" aria-hidden="true">${shades(time.frame, graphPx, 0.002)}${await graph(lane, time.frame)}</svg>`;
-        return signalRow(signal, drawn, columns);
-      }),
-    );
-    const customers = unservedBeforeFaults(model.input.evidence) === undefined ? customerRow(columns) : undefined;
-    return html`<div class="scroll" tabindex="0" role="region" aria-label="Faults and signals"><table class="signals"><thead><tr><th scope="col">Signal</th><th scope="col" class="graph">Whole run, with its threshold</th>${columns.map(({ title, note }) => html`<th scope="col" class="n">${title}<br>${note}</th>`)}</tr></thead>
-<tbody>${rows}${customers}</tbody></table></div>`;
+    const { time, input } = model;
+    const [kinds, judged] = [firstSignalsIn(input), judgedSignals(input)];
+    if (judged === undefined || time === undefined) return undefined;
+    // Only if the time before the faults was normal: else every customer had noticed something before.
+    const hasCustomers = unservedBeforeFaults(input.evidence) === undefined;
+    const samples = kinds.flatMap((one) => one.samples).sort((a, b) => a.injectedAt - b.injectedAt);
+    const rows = samples.slice(0, samplesMax).map((one) => sampleRow(one, model));
+    const more = samples.length - rows.length;
+    return html`${tableOf('The first signal for each kind of fault', kinds.map(kindRow), hasCustomers)}
+<details><summary>Each sample</summary>${tableOf('The first signal of each sample', rows, hasCustomers)}${more === 0 ? undefined : html`<p class="small quiet">and ${more} more in <code>verdict.json</code></p>`}</details>
+${await graphsOf(judged, time.frame)}`;
   },
 };
 
-interface Column {
-  readonly title: string;
-  readonly note: string;
-  readonly detections: readonly Detection[];
+interface Row {
+  readonly name: Markup;
+  readonly signal: Markup;
+  /** The samples that give the time of the alarm, and those that give the customer's. */
+  readonly wins: readonly Sample[];
+  readonly samples: readonly Sample[];
 }
 
-function columnsOf(detections: readonly Detection[], { input }: ReportModel): readonly Column[] {
-  const faults = new Map(input.evidence.faults.map((fault) => [fault.id, fault]));
-  if (detections.length <= faultColumns) {
-    return detections.map((one) => {
-      const fault = faults.get(one.fault);
-      const title =
-        fault === undefined ? one.fault : (stormName(fault) ?? [fault.nemesis, fault.targets[0]].join(' ').trim());
-      return { title, note: `at ${formatDuration(one.injectedAt / 1e6)}`, detections: [one] };
-    });
-  }
-  const kinds = new Map<string, Detection[]>();
-  for (const one of detections) {
-    const fault = faults.get(one.fault);
-    const kind = fault === undefined ? one.fault : (stormName(fault) ?? fault.nemesis);
-    kinds.set(kind, [...(kinds.get(kind) ?? []), one]);
-  }
-  return [...kinds].map(([kind, own]) => ({
-    title: kind,
-    note: own.length === 1 ? 'once' : `${own.length} ×, median`,
-    detections: own,
-  }));
+function tableOf(label: string, rows: readonly Row[], hasCustomers: boolean): Markup {
+  const timeCell = (ns: number | undefined, without: string): Markup =>
+    html`<td class="n">${ns === undefined ? without : formatLatency(ns)}</td>`;
+  return html`<div class="scroll" tabindex="0" role="region" aria-label="${label}"><table class="signals"><thead><tr><th scope="col">Fault</th><th scope="col">First signal</th><th scope="col" class="n">Alarm after</th>${hasCustomers ? html`<th scope="col" class="n">A customer notices</th>` : undefined}</tr></thead>
+<tbody>${rows.map(
+    ({ name, signal, wins, samples }) =>
+      html`<tr><th scope="row">${name}</th><td>${signal}</td>${timeCell(medianOf(wins, 'alarmNs'), '–')}${hasCustomers ? timeCell(medianOf(samples, 'customerNs'), samples.length === 0 ? '–' : 'nothing') : undefined}</tr>
+`,
+  )}</tbody></table></div>`;
 }
 
-function signalRow(signal: JudgedSignal, drawn: Markup, columns: readonly Column[]): Markup {
-  const { name, falseAlarms } = signal;
-  const { title, note } = signalWords(name);
-  return html`<tr class="${falseAlarms > 0 ? 'off' : ''}"><th scope="row">${title}<br><span class="quiet mono">${breakable(note)}</span>${falseAlarms > 0 ? html`<br><span class="quiet">also without a fault, so nobody trusts it</span>` : undefined}</th><td class="graph">${drawn}</td>${columns.map(({ detections }) => html`<td class="n">${cell(name, detections)}</td>`)}</tr>
-`;
+const quiet = (text: string): Markup => html`<span class="quiet">${text}</span>`;
+
+function linesInWords(lines: readonly string[]): string {
+  const titles = [...new Set(lines)].map((line) => signalWords(line).title);
+  return `${titles.slice(0, linesMax).join('; ')}${titles.length > linesMax ? `; ${titles.length - linesMax} more` : ''}`;
 }
 
-function cell(name: string, detections: readonly Detection[]): Markup {
-  const times = detections.flatMap(({ detectedMs }) => detectedMs[name] ?? []).sort((a, b) => a - b);
-  const wins = detections.filter(({ first }) => first.includes(name)).length;
-  const median = detectionText(times[times.length >> 1]);
-  const seen =
-    detections.length > 1 && times.length < detections.length ? ` (${times.length} of ${detections.length})` : '';
-  if (wins === 0) return html`${median}${seen}`;
-  return html`<b class="first">first${detections.length > 1 ? ` ${wins} ×` : ''}</b> <b>${median}</b>${seen}`;
+function kindRow({ kind, signal, wins, samples }: FirstSignal): Row {
+  const common = { name: html`${kind}`, wins, samples };
+  if (signal === undefined) return { ...common, signal: quiet(samples.length === 0 ? 'not sampled' : 'no alarm') };
+  const lines = wins.flatMap(({ first }) => first.filter((line) => signalName(line) === signal));
+  const share = samples.length === 1 ? '' : `In ${wins.length} of ${samples.length} samples. `;
+  return { ...common, signal: html`<b>${breakable(signal)}</b><br>${quiet(share + linesInWords(lines))}` };
 }
 
-/** Only if the time before the faults was normal: else every customer had noticed something before. */
-function customerRow(columns: readonly Column[]): Markup {
-  return html`<tr><th scope="row">A customer notices</th><td class="graph"></td>${columns.map(({ detections }) => {
-    const times = detections.flatMap(({ customerMs }) => customerMs ?? []).sort((a, b) => a - b);
-    const median = times[times.length >> 1];
-    return html`<td class="n">${median === undefined ? 'nothing' : formatLatency(median * 1e6)}</td>`;
-  })}</tr>`;
+function sampleRow(sample: Sample, { input }: ReportModel): Row {
+  const [id = '', ...others] = sample.faults;
+  const fault = input.evidence.faults.find((one) => one.id === id);
+  const when = `at ${formatDuration(sample.injectedAt / 1e6)}${others.length === 0 ? '' : `, with ${others.length} more`}`;
+  return {
+    name: html`${fault === undefined ? id : (stormName(fault) ?? faultName(fault))}<br>${quiet(when)}`,
+    signal: sample.first.length === 0 ? quiet('no alarm') : html`${linesInWords(sample.first)}`,
+    wins: [sample],
+    samples: [sample],
+  };
+}
+
+async function graphsOf({ signals, detections }: JudgedSignals, frame: Frame): Promise<Markup | undefined> {
+  if (signals.length === 0) return undefined;
+  const lanes = await Promise.all(
+    signals.map(async (signal) => {
+      const lane = signalLane(signal, detections, frame, { heightPx: graphPx, readings: 300 });
+      const note = signal.falseAlarms > 0 ? `${lane.note}: also without a fault, so nobody trusts it` : lane.note;
+      return laneRow({ ...lane, note }, html`${shades(frame, graphPx, 0.002)}${await graph(lane, frame)}`);
+    }),
+  );
+  return html`<details><summary>The ${signals.length === 1 ? 'signal' : plural(signals.length, 'signal')} that raised an alarm, each with its threshold</summary><div class="lanes links">${lanes}${timeRow(frame)}</div>
+${key([
+  ['fault', 'fault'],
+  ['signal', 'signal crossed its threshold'],
+])}</details>`;
 }

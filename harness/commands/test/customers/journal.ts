@@ -34,7 +34,7 @@ export function followJournal(
     const { total, done } = estimate;
     const time = `about ${roughly(timeLeftOf(estimate, 1))} in one lane if all pass, and longer for each finding`;
     const passed = entriesOf(log, 'began')[0]?.held.length ?? 0;
-    const text = `the plan: ${total} faults, ${passed > 0 ? `of which ${passed} have passed earlier; the rest takes ` : ''}${time}`;
+    const text = `the plan: ${total} trials, ${passed > 0 ? `of which ${passed} have passed earlier; the rest takes ` : ''}${time}`;
     const { onPlanned: print } = share.wishes;
     share.markPlanned();
     print?.(secrets.shown(`${load ? planInWords(load.planned) : `${waitingIn(log).join('\n')}\n`}\n${text}\n`));

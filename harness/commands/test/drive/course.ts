@@ -41,7 +41,7 @@ export async function followCourse(
   run.enter('faults');
   const planned = planOf(run, pick());
   const { entries, steps, timed } = planned;
-  if (steps.length > 0) observer.note(counted`the plan: ${steps.length} fault[s]`);
+  if (steps.length > 0) observer.note(counted`the plan: ${steps.length} trial[s]`);
   const window = { timed, steps, spare: steps, faultsMs: plan.faultsMs, calibration };
   const injected = await injectFaults(run, deployment, window, signal);
   storeCoverage(run, planned, injected.madeOf, injected);

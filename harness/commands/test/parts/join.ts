@@ -13,6 +13,7 @@ import type { ResolvedConfig } from '../../../config/index.ts';
 import { checkLimits, mindingMistakes, runFiles } from '../../../runs/index.ts';
 import { addToJournal, entriesOf, explorationOf, type Fact, type Log } from '../../../trials/index.ts';
 import { effectsIn, idOfStorm, type NamedFaults, storedViolationsIn, type Violation } from '../findings/index.ts';
+import { withFiguresOfWhole } from './figures.ts';
 import { logOfPart, type Part } from './part.ts';
 
 export interface Base {
@@ -49,19 +50,21 @@ export async function join(
   if (own.effects) joinSchedules(path.join(directory, runFiles.schedule), parts);
   // From the file, so that names have the same masks in all parts.
   const log = await logOfPart(directory);
+  const histories = [...(own.parts ?? []), ...parts.flatMap((part) => part.histories ?? [])];
   const evidence = {
     ...own,
+    ...(histories.length > 0 && { parts: histories }),
     ...(own.effects ? { effects: joinedEffects(own.effects, parts, log) } : { exploration: explorationOf(log) }),
     ...(own.coverage && { coverage: joinedCoverage(secrets.shown(own.coverage), parts, whole) }),
   };
   const earlier = entriesOf(log, 'began').flatMap(({ proofs = [] }) => proofs.map(({ results = {} }) => results));
-  const inParts = `the plan was made in ${parts.length + 1} ${whole}s; the timeline, the load graph and the signals are those of the first`;
+  const inParts = `the plan was made in ${parts.length + 1} ${whole}s; the graphs and the signals are those of the first`;
   const ofStorms = [base.verdict.checkers, ...parts.map(({ verdict }) => verdict?.checkers), ...earlier].flatMap(
     (results) => results?.[storms.name] ?? [],
   );
   return {
     evidence,
-    verdict: await joinedVerdict({ ...base, evidence }, [...parts.map(resultsOf), ...earlier], ofStorms),
+    verdict: await joinedVerdict({ ...base, evidence }, parts.map(resultsOf), earlier, ofStorms),
     violations: parts.flatMap(({ effects }) => (effects?.judged ? storedViolationsIn(effects.judged) : [])),
     inParts,
     remarks: [...(own.effects && parts.length > 0 ? [inParts] : []), ...explorationOf(log).notices],
@@ -145,10 +148,8 @@ function resultsOf({ name: part, verdict, effects }: Part): Results {
       const evidence = result.evidence.map(({ operations, traffic, data = {}, ...rest }) =>
         name === storms.name && rest.kind === 'violation' ? { ...rest, data: { ending: idOfStorm(data) } } : rest,
       );
-      return [
-        name,
-        { ...result, evidence, summary: result.verdict === 'valid' ? result.summary : `In ${part}: ${result.summary}` },
-      ];
+      const isGeneral = result.verdict === 'valid' && name !== 'signals';
+      return [name, { ...result, evidence, summary: isGeneral ? result.summary : `In ${part}: ${result.summary}` }];
     }),
   );
 }
@@ -157,7 +158,8 @@ const gravityOf = ({ verdict }: CheckResult): number => ['valid', 'unknown', 'in
 
 async function joinedVerdict(
   { evidence, verdict, checkers }: Base,
-  others: readonly Results[],
+  ofParts: readonly Results[],
+  earlier: readonly Results[],
   ofStorms: readonly CheckResult[],
 ): Promise<RunVerdict> {
   const mistakes = evidence.effects?.isAfterMistake
@@ -165,7 +167,7 @@ async function joinedVerdict(
     : [];
   const again = checkers.filter(({ name }) => ofWhole.includes(name)).map((one) => mindingMistakes(one, mistakes));
   const results = { ...verdict.checkers, ...(await composeVerdict(evidence, again, checkLimits)).checkers };
-  for (const [name, result] of others.flatMap((one) => Object.entries(one))) {
+  for (const [name, result] of [...ofParts, ...earlier].flatMap((one) => Object.entries(one))) {
     const own = results[name];
     // Which signal comes first is a question about one copy of the system.
     if (own === undefined || (name !== 'signals' && gravityOf(result) > gravityOf(own))) results[name] = result;
@@ -176,7 +178,8 @@ async function joinedVerdict(
   // The report draws its storm from what the first part has measured.
   else if (shown && ofFirst && shown !== ofFirst)
     results[storms.name] = { ...shown, evidence: [...shown.evidence, ...ofFirst.evidence] };
-  const settled = Object.entries(results).map(([name, result]): Checker => {
+  const counted = await withFiguresOfWhole(results, [verdict.checkers, ...ofParts], evidence, checkers);
+  const settled = Object.entries(counted).map(([name, result]): Checker => {
     const isOfRun = name === 'course' || checkers.find((one) => one.name === name)?.subject === 'run';
     return { name, question: result.question, ...(isOfRun && { subject: 'run' }), check: () => result };
   });

@@ -28,6 +28,7 @@ export async function joinLanes(
   if (lanes.length === 0 && coverage?.faultsOfParts === undefined) return undefined;
   const base = { directory, config, evidence, verdict, checkers: checkersOf(run), secrets };
   const joined = await join(base, lanes, 'lane', { choice, gaps: [] });
+  run.seen.statsOfLanes = lanes.flatMap(({ stats }) => stats ?? []);
   for (const text of joined.remarks)
     remarks.add({ text, preventsValid: false, ...(text === joined.inParts && { isAside: true }) });
   return joined;

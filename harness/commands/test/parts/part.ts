@@ -5,8 +5,11 @@ import type { Coverage } from '../../../../core/evidence/coverage.ts';
 import { faultsOfWhole } from '../../../../core/evidence/coverage.ts';
 import type { EffectsEvidence } from '../../../../core/evidence/effects.ts';
 import type { FaultRecord } from '../../../../core/evidence/index.ts';
-import type { RunVerdict } from '../../../../core/history/index.ts';
+import type { PartHistory } from '../../../../core/evidence/timelines.ts';
+import { type Operation, type RunVerdict, readHistory } from '../../../../core/history/index.ts';
+import { defined } from '../../../../core/util/defined.ts';
 import type { PlannedFault, SchedulePlan } from '../../../../nemesis/index.ts';
+import type { RunSummary } from '../../../../reports/index.ts';
 import { readEffects, runFiles } from '../../../runs/index.ts';
 import { type Log, type OtherLane, readJournal, seenFrom } from '../../../trials/index.ts';
 import { inPart, type NamedFaults } from '../findings/index.ts';
@@ -22,7 +25,21 @@ export interface Part {
   readonly faults: readonly FaultRecord[];
   readonly named: NamedFaults['faults'];
   readonly schedule: readonly PlannedFault[];
+  /** Its own, and those of its lanes. Like `stats`, absent unless it has finished a load. */
+  readonly histories?: readonly PartHistory[];
+  readonly stats?: RunSummary['stats'];
 }
+
+interface StoredRun {
+  readonly summary: RunSummary;
+  readonly evidence: Pick<PartHistory, 'windows'>;
+}
+
+/** Without what a customer has sent or got. */
+const outcomeOf = ({ index, time, intended, process, type, f, error }: Operation): Operation => ({
+  ...{ index, time, process, type, f, value: null },
+  ...defined({ intended, error: error && { code: error.code, message: '' } }),
+});
 
 export async function logOfPart(directory: string, name?: string): Promise<Log> {
   const log = await readJournal(directory);
@@ -39,7 +56,20 @@ export async function readPart(directory: string, name: string): Promise<Part> {
   const renamed = <One extends { readonly id: string }>(one: One): One => ({ ...one, id: inPart(name, one.id) });
   const [coverage, effects] = [read<Coverage>(runFiles.coverage), readEffects(directory)];
   const faults = faultsOfWhole({ faults: read<readonly FaultRecord[]>(runFiles.faults) ?? [], coverage });
+  const run = effects && read<StoredRun>(runFiles.run);
+  const ofLoad = run && {
+    stats: run.summary.stats,
+    histories: [
+      {
+        part: name,
+        history: (await readHistory(path.join(directory, runFiles.history))).operations.map(outcomeOf),
+        windows: run.evidence.windows,
+      },
+      ...(read<readonly PartHistory[]>(runFiles.parts) ?? []).map((one) => ({ ...one, part: inPart(name, one.part) })),
+    ],
+  };
   return {
+    ...ofLoad,
     name,
     log: await logOfPart(directory, name),
     verdict: read(runFiles.verdict),

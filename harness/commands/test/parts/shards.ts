@@ -11,6 +11,7 @@ import {
   type RunIo,
   type RunResult,
   secretsOfStored,
+  sumOfStats,
   withRelativePaths,
   writeReports,
 } from '../../../runs/index.ts';
@@ -57,6 +58,7 @@ export async function mergeShards(
     ...summary,
     runDirectory: directory,
     durationMs: maxOf(shards.map(({ report }) => report.run.durationMs)),
+    stats: sumOfStats(shards.map(({ report }) => report.run.stats)),
     replayCommand: replayCommand(withRelativePaths(config), registry.nemeses),
     remarks: [...new Set([...summary.remarks, ...remarks])],
     thresholds,

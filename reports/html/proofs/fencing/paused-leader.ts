@@ -14,6 +14,7 @@ import { type Holding, type Reaction, type ReplicaResult, type StaleWrite, stale
 const maxStaleWrites = 10;
 
 export const pausedLeaderProof: Proof = {
+  id: 'late-write',
   title: 'The write of a paused leader arrived late',
   picture({ checker, example }, { input: { evidence } }) {
     const write =

@@ -14,6 +14,7 @@ import {
 } from './repeated-request.ts';
 
 export const lostResponseProof: Proof = {
+  id: 'repeated-request',
   title: 'A request was delivered more than once',
   render({ input: { evidence, verdict } }) {
     const [first, ...others] = repeatedRequests(verdict.checkers['exactly-once'], evidence);

@@ -87,8 +87,8 @@ function loadLane(storm: StormOverTime): Lane {
     levels:
       capacityPerSecond === undefined
         ? [{ value: highest(calls), text: `${formatCount(highest(calls))}/s` }]
-        : [{ value: capacityPerSecond, isLimit: true, text: `capacity ${formatRate(capacityPerSecond)}` }],
-    lines: { curve: 'successful responses' },
+        : [{ value: capacityPerSecond, isLimit: true, text: formatRate(capacityPerSecond) }],
+    lines: { curve: 'successful responses', ...(capacityPerSecond !== undefined && { limit: 'capacity' }) },
   };
 }
 

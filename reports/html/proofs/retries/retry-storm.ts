@@ -35,6 +35,7 @@ type Judgement = z.infer<typeof judgement>;
 
 /** Only the first storm gets graphs. All get a description. */
 export const retryStormProof: Proof = {
+  id: 'stalled-service',
   title: 'A service stalled, and its callers retried',
   async render(model) {
     const storms = stormsOverTime(model.input.evidence);

@@ -2,6 +2,7 @@
  * Shows the pauses of a leader that the harness found by itself. A long run repeats a few points many times, so pauses
  * with the same point and outcome share one entry and one picture.
  */
+import { faultsOfWhole } from '../../../../core/evidence/coverage.ts';
 import { factsOf } from '../../../../core/evidence/index.ts';
 import { fateInWords, type TakeoverFacts, takeover } from '../../../../core/evidence/takeover.ts';
 import { second } from '../../../aggregate/axis.ts';
@@ -17,11 +18,15 @@ interface Pause extends TakeoverFacts {
   readonly id: string;
   /** A violation names it. */
   readonly isBlamed: boolean;
+  /** Its time in the figure of the run. Absent if another lane had it. */
+  readonly zoom: string | undefined;
 }
 
 const linkedPauses = 10;
+const unfoldedKinds = 4;
 
 export const takeoverProof: Proof = {
+  id: 'takeover',
   title: 'A node was paused in the middle of its work',
   picture({ example }, { input }) {
     const pause = pausesIn(input).find(({ id }) => id === example.data?.['fault']);
@@ -35,10 +40,11 @@ export const takeoverProof: Proof = {
       [...pauses].sort((a, b) => rankOf(a) - rankOf(b)),
       (pause) => `${pause.place} ${outcomeOf(pause)}`,
     );
+    const entries = [...kinds.values()].map((alike, at) => entryOf(alike, at === 0));
     const untried = new Set(pauses.flatMap(({ places }) => places));
     for (const { place } of pauses) untried.delete(place);
     return html`<p>In ${formatCount(replaced)} of ${plural(pauses.length, 'pause')}, another node took over the work, or waited for the paused one’s lock.</p>
-<div class="rows pauses">${[...kinds.values()].map((alike, at) => entryOf(alike, at === 0))}</div>
+<div class="rows pauses">${entries.slice(0, unfoldedKinds)}</div>${entries.length <= unfoldedKinds ? undefined : html`<details><summary>${plural(entries.length - unfoldedKinds, 'more kind')} of pause</summary><div class="rows pauses">${entries.slice(unfoldedKinds)}</div></details>`}
 ${untried.size === 0 ? undefined : html`<p class="small quiet">No node was paused before ${[...untried].join(', ')}.</p>`}`;
   },
 };
@@ -46,9 +52,13 @@ ${untried.size === 0 ? undefined : html`<p class="small quiet">No node was pause
 function pausesIn({ evidence, verdict }: ReportInput): readonly Pause[] {
   const findings = Object.values(verdict.checkers).flatMap((result) => result.evidence);
   const blamed = new Set(findings.filter(({ kind }) => kind === 'violation').map(({ data }) => data?.['fault']));
-  return evidence.faults.flatMap((fault) => {
+  return faultsOfWhole(evidence).flatMap((fault) => {
     const facts = factsOf(fault, takeover);
-    return facts === undefined ? [] : [{ ...facts, id: fault.id, isBlamed: blamed.has(fault.id) }];
+    const { id, startedAt, healedAt = startedAt } = fault;
+    const zoom = evidence.faults.includes(fault)
+      ? aroundFault({ from: startedAt / second, to: healedAt / second })
+      : undefined;
+    return facts === undefined ? [] : [{ ...facts, id, isBlamed: blamed.has(id), zoom }];
   });
 }
 
@@ -71,12 +81,12 @@ function outcomeOf({ successor, staleWrite, hadClaim, lease }: Pause): string {
 function entryOf(alike: readonly Pause[], isOpen: boolean): Markup {
   const [first] = alike;
   if (first === undefined) return html``;
-  const links = alike.slice(0, linkedPauses).map(({ pausedAt, resumedAt }, at) => {
-    const span = aroundFault({ from: pausedAt / second, to: resumedAt / second });
-    return html`${at === 0 ? '' : ' · '}<a class="whole" href="#lanes" data-zoom="${span}">${formatDuration(pausedAt / 1e6)}</a>`;
+  const drawn = alike.filter(({ zoom }) => zoom !== undefined);
+  const links = drawn.slice(0, linkedPauses).map(({ pausedAt, zoom }, at) => {
+    return html`${at === 0 ? '' : ' · '}<a class="whole" href="#lanes" data-zoom="${zoom}">${formatDuration(pausedAt / 1e6)}</a>`;
   });
   const more = alike.length > links.length ? `, and ${formatCount(alike.length - links.length)} more` : '';
   return html`<details${isOpen ? html` open` : undefined}><summary>${first.isBlamed ? mark('invalid', 'led to a violation') : undefined} <b>${formatCount(alike.length)} × before ${first.place}.</b> ${outcomeOf(first)}</summary>
-${takeoverPicture(first, first.isBlamed)}<p class="small quiet">Show in the whole run: ${links}${more}</p></details>
+${takeoverPicture(first, first.isBlamed)}${links.length === 0 ? undefined : html`<p class="small quiet">Show in the whole run: ${links}${more}</p>`}</details>
 `;
 }
