@@ -24,7 +24,15 @@ export { readStory, storyText } from './sequence/index.ts';
 export type { Rules } from './story/index.ts';
 export { painter, verdictMark, verdictTone, wantsColour } from './text/colour.ts';
 export { escapeLine, escapeOutput } from './text/escape.ts';
-export { formatCount, formatCounts, formatDuration, formatRate, formatShare, plural } from './text/format.ts';
+export {
+  formatCount,
+  formatCounts,
+  formatDuration,
+  formatRate,
+  formatShare,
+  plural,
+  upperFirst,
+} from './text/format.ts';
 export { brokenLines } from './text/wrap.ts';
 export type {
   AbortedRun,

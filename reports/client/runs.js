@@ -8,9 +8,32 @@ import { followRuns } from './live.js';
 const runs = [...document.querySelectorAll('#runs > li')];
 const search = document.getElementById('search');
 const bars = [...document.querySelectorAll('.bar-of-run')];
-let verdict = '';
+const figure = document.getElementById('figure');
+/** The address keeps what the reader has chosen, so the controls and the list are the same after Back. */
+const chosenBy = new URLSearchParams(location.search);
 
-function filter() {
+function change(name, value) {
+  if (value === '') chosenBy.delete(name);
+  else chosenBy.set(name, value);
+  history.replaceState(null, '', chosenBy.size === 0 ? '/' : `/?${chosenBy}`);
+  show();
+}
+
+function show() {
+  const filters = [...document.querySelectorAll('[data-filter]')];
+  const pressed = filters.find(({ dataset }) => dataset.filter === chosenBy.get('verdict')) ?? filters[0];
+  for (const one of filters) one.setAttribute('aria-pressed', String(one === pressed));
+  if (search !== null) search.value = chosenBy.get('search') ?? '';
+  filter(pressed?.dataset.filter ?? '');
+  if (figure === null) return;
+  figure.selectedIndex = Math.max(
+    0,
+    [...figure.options].findIndex(({ value }) => value === chosenBy.get('figure')),
+  );
+  chooseFigure(figure.value);
+}
+
+function filter(verdict) {
   const words = (search?.value ?? '').toLowerCase().split(/\s+/);
   let count = 0;
   for (const run of runs) {
@@ -66,21 +89,18 @@ function compare(button) {
 
 addCopyButtons();
 for (const control of document.querySelectorAll('.buttons, [data-compare]')) control.hidden = false;
-search?.addEventListener('input', filter);
+search?.addEventListener('input', () => change('search', search.value));
 document.addEventListener('click', ({ target }) => {
   const button = target.closest('[data-filter], [data-compare]');
   if (button === null) return;
   if (button.dataset.compare !== undefined) return compare(button);
-  verdict = button.dataset.filter;
-  for (const other of document.querySelectorAll('[data-filter]'))
-    other.setAttribute('aria-pressed', String(other === button));
-  filter();
+  change('verdict', button.dataset.filter);
 });
-const figure = document.getElementById('figure');
 if (figure !== null) {
   figure.hidden = false;
   document.getElementById('figure-name').hidden = true;
-  figure.addEventListener('change', () => chooseFigure(figure.value));
+  figure.addEventListener('change', () => change('figure', figure.value));
 }
+show();
 followRuns();
 document.documentElement.dataset.ready = 'yes';

@@ -8,6 +8,7 @@ import { nearestRank, sortedLatencies } from '../aggregate/latency.ts';
 import { type ClientOperations, clientOperations } from '../aggregate/operations.ts';
 import type { Cell, Table } from '../aggregate/table.ts';
 import { windowFigures } from '../aggregate/windows.ts';
+import { firstPartOf } from '../text/first-part.ts';
 import { formatDate, formatDuration, formatRate, formatShare } from '../text/format.ts';
 import type { ReportInput } from '../types.ts';
 
@@ -26,6 +27,8 @@ export interface ComparedRun {
   readonly label: string;
   /** The same for people. A finished run has a path as its label. */
   readonly title: string;
+  /** Ends the title in graphs, which show only one lane of a run. */
+  readonly part: string;
   readonly figures: readonly Figure[];
   /**
    * Acknowledged operations by their intended start, in seconds since the load began. `p99` is their latency in
@@ -50,17 +53,20 @@ export function compareRun(label: string, input: ReportInput, extraFigures: read
   return {
     label,
     title: /[\\/]/.test(label) ? `${run.name}, ${formatDate(run.startedAtIso)}` : label,
+    part: firstPartOf(evidence),
     figures: [
       ...outcomeFigures(input),
       ...windowLatencies(input, operations),
       ...extraFigures.map((name) => extraFigure(name, input)),
     ],
     series: seriesOf(operations, loadStartNs),
-    faults: evidence.faults.map(({ id, startedAt, healedAt = startedAt }) => ({
-      id,
-      from: seconds(startedAt),
-      to: seconds(healedAt),
-    })),
+    faults: evidence.faults.map(
+      ({ id, startedAt, healedAt = Math.max(startedAt, evidence.history.at(-1)?.time ?? 0) }) => ({
+        id,
+        from: seconds(startedAt),
+        to: seconds(healedAt),
+      }),
+    ),
     runDirectory: run.runDirectory,
   };
 }

@@ -5,6 +5,7 @@
 import { maxOf, minOf } from '../../core/util/extremes.ts';
 import type { ReportClient } from '../html/client.ts';
 import { documentOf } from '../html/document.ts';
+import { rowOf } from '../html/lanes/events.ts';
 import { type Frame, timeRow } from '../html/lanes/frame.ts';
 import { drawLane, type Lane } from '../html/lanes/lane.ts';
 import { html, type Markup } from '../html/markup.ts';
@@ -37,21 +38,17 @@ ${await graphs(runs)}
 
 async function graphs(runs: readonly ComparedRun[]): Promise<Markup> {
   const to = maxOf([1, ...runs.flatMap(({ series }) => series.to.map(Number))]);
-  const [first] = runs;
-  // All runs have the same schedule, so it is enough to shade the faults of the first.
-  const faults = (first?.faults ?? []).map(({ id, from, to: end }) => ({
-    name: id,
-    nemesis: id,
-    targets: [],
-    from,
-    to: end,
-  }));
-  const frame: Frame = { from: 0, to, faults };
+  const frame: Frame = { from: 0, to, faults: [] };
+  // The runs may differ in their faults, so each has a row of its own, and the graphs that they share have no shade.
+  const faultRows = runs.map(({ title, part, faults }) => {
+    const spans = faults.map(({ id, from, to: end }) => ({ name: id, nemesis: id, targets: [], from, to: end }));
+    return rowOf({ ...frame, faults: spans }, `Faults of ${title}${part}`, spans, ({ name }) => name);
+  });
   const lanes = [
     laneOf('p99', runs, { title: 'Latency', note: '99 % of operations were faster', kind: 'log' }),
     laneOf('okPerSecond', runs, { title: 'Goodput', note: 'successful operations a second', kind: 'linear' }),
   ];
-  return html`<div class="lanes">${await Promise.all(lanes.map((lane) => drawLane(lane, frame)))}${timeRow(frame)}</div>`;
+  return html`<div class="lanes links">${faultRows}${await Promise.all(lanes.map((lane) => drawLane(lane, frame)))}${timeRow(frame)}</div>`;
 }
 
 function laneOf(
@@ -82,7 +79,7 @@ function laneOf(
       }),
     })),
     levels: [{ value: top, text: isLog ? (top < 1000 ? `${top} ms` : `${top / 1000} s`) : `${formatCount(top)}/s` }],
-    lines: Object.fromEntries(runs.map(({ title }, position) => [name(position), title])),
+    lines: Object.fromEntries(runs.map(({ title, part }, position) => [name(position), title + part])),
   };
 }
 

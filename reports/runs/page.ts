@@ -55,7 +55,7 @@ function controls(runs: readonly ListedRun[]): Markup {
     count(verdict) === 0
       ? undefined
       : html`<button type="button" data-filter="${verdict}" aria-pressed="false">${mark(verdict)} ${word} ${formatCount(count(verdict))}</button>`;
-  return html`<div class="buttons" hidden><label class="search">Search <input type="search" id="search" placeholder="fault, workload, target, seeded bug or seed"></label><button type="button" data-filter="" aria-pressed="true">All ${formatCount(runs.length)}</button>${filter('invalid', 'Invalid')}${filter('unknown', 'Unknown')}${filter('valid', 'Valid')}</div>`;
+  return html`<div class="buttons" hidden><label class="search">Search <input type="search" id="search" autocomplete="off" placeholder="fault, workload, target, seeded bug or seed"></label><button type="button" data-filter="" aria-pressed="true">All ${formatCount(runs.length)}</button>${filter('invalid', 'Invalid')}${filter('unknown', 'Unknown')}${filter('valid', 'Valid')}</div>`;
 }
 
 function row(run: ListedRun): Markup {

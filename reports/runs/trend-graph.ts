@@ -29,7 +29,7 @@ export function trendGraph(runs: readonly ListedRun[]): Markup | undefined {
     .reverse();
   if (shown.length < 2) return undefined;
   const slot = 100 / shown.length;
-  return html`<section class="trend" aria-label="Trend"><p class="small"><label><select id="figure" hidden aria-label="Figure of the trend">${Object.entries(figures).map(([name, { title }]) => html`<option value="${name}">${title}</option>`)}</select></label><span id="figure-name">${figures.served.title}</span><span class="quiet">, oldest run first</span></p>
+  return html`<section class="trend" aria-label="Trend"><p class="small"><label><select id="figure" autocomplete="off" hidden aria-label="Figure of the trend">${Object.entries(figures).map(([name, { title }]) => html`<option value="${name}">${title}</option>`)}</select></label><span id="figure-name">${figures.served.title}</span><span class="quiet">, oldest run first</span></p>
 <svg class="plot" height="${heightPx}" role="img" aria-label="${figures.served.title} of the last ${shown.length} runs">${shown.map(
     ({ run, entry }, position) => {
       const height = (entry.served ?? 0) * heightPx;

@@ -26,10 +26,11 @@ it('lists an exploration as under way while a copy in one of its lanes writes, a
   const { log } = await exploreSimulated({ ...plainShop, mistake: 'fresh key' }, { only: [lostCharge] });
   const lines = log.map((entry) => JSON.stringify(entry)).join('\n');
   mkdirSync(path.join(run, 'lane-1/latest/copy-2'), { recursive: true });
+  const followed = followRun(run);
   write('trials.jsonl', '{}\n', 1);
   write('lane-1/latest/trials.jsonl', `{}\n${lines}\n{"na`, 1);
   write('lane-1/latest/copy-2/traffic.jsonl', '', 100);
   expect(await stateAt(110)).toEqual({ kind: 'running' });
-  expect((await followRun(run).state()).text).toBe('Exploring: 1 trial run, 1 unexpected ending so far');
+  expect((await followed.state()).text).toBe('Exploring: 1 trial run, 1 unexpected ending so far');
   expect(await stateAt(200)).toEqual({ kind: 'incomplete', reason: expect.stringContaining('--resume') as string });
 });

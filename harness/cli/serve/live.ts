@@ -2,12 +2,13 @@
  * How a run under way is doing, from the files that it writes: how much of the load has passed, its rate, and the
  * faults that are active.
  */
+import { existsSync } from 'node:fs';
 import { open, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { NEMESIS, parseOperation } from '../../../core/history/index.ts';
 import { formatCount, formatDuration, formatRate } from '../../../reports/index.ts';
 import { runFiles } from '../../runs/index.ts';
-import { isExploration, progressOf } from './exploring.ts';
+import { isExploration, partsOf, progressOf } from './exploring.ts';
 
 export interface LiveState {
   /** How much of the load has passed, from 0 to 1. */
@@ -24,7 +25,6 @@ const chunkBytes = 4 * 1024 * 1024;
 
 /** Reads only what was written since the last time. */
 export function followRun(directory: string): LiveRun {
-  if (isExploration(directory)) return { state: async () => ({ share: 0, text: await progressOf(directory) }) };
   const history = path.join(directory, runFiles.history);
   const counts = { ok: 0, fail: 0, info: 0 };
   const active = new Set<string>();
@@ -70,6 +70,8 @@ export function followRun(directory: string): LiveRun {
 
   return {
     async state() {
+      // A page may ask before the run has begun its journal.
+      if (isExploration(directory)) return { share: 0, text: await progressOf(directory) };
       const totalMs = await plannedMs(directory);
       await readNews();
       recent = recent.filter((time) => time > lastNs - rateWindowNs);
@@ -78,11 +80,16 @@ export function followRun(directory: string): LiveRun {
       const seconds = Math.min(rateWindowNs, Math.max(1e9, lastNs - firstNs)) / 1e9;
       const faults = active.size === 0 ? 'no fault now' : `now: ${[...active].join(', ')}`;
       const { ok, fail, info } = counts;
-      const time = `${formatDuration(Math.min(elapsedMs, totalMs))} of ${formatDuration(totalMs)}`;
+      // A plan lasts until its trials are done, whatever its schedule says.
+      const isPlan = existsSync(path.join(directory, runFiles.attempts));
+      const time = isPlan
+        ? formatDuration(elapsedMs)
+        : `${formatDuration(Math.min(elapsedMs, totalMs))} of ${formatDuration(totalMs)}`;
       const outcomes = `${formatCount(ok)} ok, ${formatCount(fail)} failed, ${formatCount(info)} unknown`;
+      const hasLanes = (await partsOf(directory)).some((part) => path.basename(part) === 'latest');
       return {
-        share: Math.min(1, elapsedMs / totalMs),
-        text: `${time} · ${faults} · ${formatRate(recent.length / seconds)} · ${outcomes}. Violations are judged at the end.`,
+        share: isPlan ? 0 : Math.min(1, elapsedMs / totalMs),
+        text: `${hasLanes ? 'First lane: ' : ''}${time} · ${faults} · ${formatRate(recent.length / seconds)} · ${outcomes}. Violations are judged at the end.`,
       };
     },
   };

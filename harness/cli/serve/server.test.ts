@@ -151,6 +151,7 @@ describe('the server', () => {
     '/files/shop/../../secret.txt',
     '/files/outside/secret.txt',
     '/files/%00',
+    '/files/%E0%A4%A',
     '/files/',
     '/files//etc/passwd',
   ])('serves nothing outside the runs directory: %s', async (target) => {

@@ -4,13 +4,15 @@
  * outside the runs directory are never served.
  */
 import { createReadStream } from 'node:fs';
-import { readdir, realpath, stat } from 'node:fs/promises';
+import { readdir, readFile, realpath, stat } from 'node:fs/promises';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
+import { unescape as unescapePath } from 'node:querystring';
 import { pipeline } from 'node:stream/promises';
-import { compareRun, comparisonHtml, loadReportClient } from '../../../reports/index.ts';
-import { filesPage, runsPage } from '../../../reports/runs/index.ts';
+import { compareRun, comparisonHtml, loadReportClient, upperFirst } from '../../../reports/index.ts';
+import { filesPage, messagePage, runsPage, withWayBack } from '../../../reports/runs/index.ts';
+import { UsageError } from '../../config/index.ts';
 import { type Registry, readRun } from '../../runs/index.ts';
 import { createListing } from './listing.ts';
 import { followRun, type LiveRun } from './live.ts';
@@ -40,14 +42,19 @@ const ownPages = /^(?:report|compare)\.html$/;
 const noNetwork =
   "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; img-src data:; base-uri 'none'; form-action 'none'";
 
-const notFound = (what: string): Answer => ({ status: 404, type: text, body: `There is no ${what} here.\n` });
-
 export async function serveRuns(directory: string, port: number, registry: Registry): Promise<RunsServer> {
   const client = await loadReportClient();
   const listing = createListing(directory, registry.loadRules);
   const followed = new Map<string, LiveRun>();
   let hasServedReport = false;
   let askedAtMs: number | undefined;
+
+  const refusal = (status: number, title: string, message: string): Answer => ({
+    status,
+    type: html,
+    body: messagePage(title, message, client),
+  });
+  const notFound = (what: string): Answer => refusal(404, 'Not found', `There is no ${what} here.`);
 
   async function live(id: string): Promise<Answer> {
     askedAtMs = Date.now();
@@ -66,12 +73,15 @@ export async function serveRuns(directory: string, port: number, registry: Regis
     const known = new Set((await listing.all()).map(({ id }) => id));
     if (ids.length < 2 || !ids.every((id) => known.has(id))) return notFound('pair of runs like this');
     const runs = [];
-    for (const id of ids) runs.push(compareRun(id, (await readRun(path.join(directory, id), registry)).report, []));
-    return {
-      status: 200,
-      type: html,
-      body: await comparisonHtml({ lead: 'Finished runs. Their loads and faults may differ.', runs }),
-    };
+    try {
+      for (const id of ids) runs.push(compareRun(id, (await readRun(path.join(directory, id), registry)).report, []));
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error;
+      const advice = 'A comparison needs all files of both runs, so restore them, or choose another run.';
+      return refusal(422, 'These runs can’t be compared', `${upperFirst(error.message)}. ${advice}`);
+    }
+    const page = await comparisonHtml({ lead: 'Finished runs. Their loads and faults may differ.', runs });
+    return { status: 200, type: html, body: withWayBack(page) };
   }
 
   async function answer({ pathname, searchParams }: URL, response: ServerResponse): Promise<Answer | undefined> {
@@ -82,7 +92,7 @@ export async function serveRuns(directory: string, port: number, registry: Regis
     if (pathname === '/live') return live(searchParams.get('run') ?? '');
     if (pathname === '/compare') return compare(searchParams.getAll('run'));
     if (!pathname.startsWith('/files/')) return notFound('such page');
-    const wanted = decodeURIComponent(pathname.slice('/files/'.length));
+    const wanted = unescapePath(pathname.slice('/files/'.length));
     const file = await fileInside(directory, wanted);
     if (file === undefined) return notFound('such file');
     if ((await stat(file)).isDirectory()) {
@@ -96,11 +106,12 @@ export async function serveRuns(directory: string, port: number, registry: Regis
     }
     const isPage =
       ownPages.test(path.basename(file)) && path.relative(await realpath(directory), file).split(path.sep).length === 3;
+    const content = isPage ? [withWayBack(await readFile(file, 'utf8'))] : createReadStream(file);
     response.writeHead(200, {
       'content-type': isPage ? html : text,
       ...(isPage ? { 'content-security-policy': noNetwork } : {}),
     });
-    await pipeline(createReadStream(file), response);
+    await pipeline(content, response);
     if (isPage && followed.has(path.dirname(wanted))) hasServedReport = true;
     return undefined;
   }
