@@ -19,6 +19,7 @@ import type {
   RunDriver,
 } from '../core/contracts/driver.ts';
 import type { SqliteFile } from '../core/contracts/sqlite-files.ts';
+import type { StackReader } from '../core/contracts/stacks.ts';
 import type { Volume } from '../core/contracts/volumes.ts';
 import { defined } from '../core/util/defined.ts';
 import { InfrastructureError } from '../core/util/infrastructure-error.ts';
@@ -33,6 +34,8 @@ import { kill, type ProcessGroup, signalUntil, terminate } from './process-group
 import { type ProcessTable, systemProcessTable } from './process-table.ts';
 import { runBeside } from './run-beside.ts';
 import { findCaller } from './socket-owner.ts';
+import { dumpAmong } from './stacks/dump.ts';
+import { runtimeAmong } from './stacks/runtimes.ts';
 import { askToStop, isIdle, isOneProgram, remarkOnPid1 } from './stop-service.ts';
 import { killStrays } from './strays.ts';
 import { type ProcessFolders, volumesOfProcesses } from './volumes/of-processes.ts';
@@ -205,6 +208,19 @@ class LocalProcesses implements RunDriver {
       nodes.map((node) => ({ ...node.spec, pid: isRunning(node) ? node.process?.pid : undefined })),
       this.#folders,
     );
+  }
+
+  async openStacks(name: string): Promise<StackReader | undefined> {
+    const node = this.#find(name);
+    const pids = async (): Promise<number[]> => ((await node.process?.group.members()) ?? []).map(({ pid }) => pid);
+    const runtime = runtimeAmong(await pids())?.runtime;
+    if (runtime === undefined) return undefined;
+    const dump = async (): Promise<string> => {
+      if (runtime === 'jvm') return dumpAmong(await pids(), runtime);
+      node.ending = true;
+      return dumpAmong(await pids(), runtime).finally(() => this.kill(name));
+    };
+    return { runtime, dump, close: async () => undefined };
   }
 
   get #folders(): ProcessFolders {

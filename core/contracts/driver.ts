@@ -10,6 +10,7 @@ import type { Arrival, Callee } from './links.ts';
 import type { Outside } from './outside.ts';
 import type { ServiceFiles, ServiceHost } from './service-host.ts';
 import type { SqliteFile } from './sqlite-files.ts';
+import type { StackReader } from './stacks.ts';
 import type { Volume } from './volumes.ts';
 
 export interface NodeSpec {
@@ -152,6 +153,8 @@ export interface Driver {
   openVolumes?(nodes: readonly string[]): Promise<readonly Volume[]>;
   /** Searches for the databases of SQLite of the nodes whose volumes were opened. */
   findSqlite?(nodes: readonly string[]): Promise<readonly SqliteFile[]>;
+  /** `undefined`: the node runs neither the JVM nor Go. Only a driver that has started its nodes may have it. */
+  openStacks?(node: string): Promise<StackReader | undefined>;
   /** Present only if each node has a network of its own. */
   readonly network?: NodeNetwork | undefined;
   /** Present only in runs with a fault that breaks the disks of any program. */

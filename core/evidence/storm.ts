@@ -19,6 +19,8 @@ const loops = z.object({
   cutReads: z.int(),
   /** The second of each attempt with which a paced loop has repeated one job. */
   headOfLine: z.array(z.int()),
+  /** The request that has had most of the link's failures, with the `shape` of its text. */
+  mostTried: z.object({ name: z.string(), shape: z.string().optional() }).optional(),
   /** One job has sent this request so often `inRow` without a pause, and had so many `tries` in all. */
   withoutPause: z.object({ request: z.string(), inRow: z.int(), tries: z.int() }).optional(),
   /**

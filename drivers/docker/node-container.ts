@@ -72,6 +72,13 @@ export class NodeContainer {
     return this.#enqueue(() => this.#end(() => killed));
   }
 
+  /** If `work` ends the process, that counts as the kill. */
+  async killAfter(work: () => Promise<unknown>): Promise<void> {
+    this.#ending = true;
+    await work();
+    await this.kill();
+  }
+
   restart(graceMs: number): Promise<void> {
     return this.#enqueue(async () => {
       await this.#end(() => this.container.stop({ t: Math.ceil(graceMs / 1000) }));

@@ -1,4 +1,5 @@
 /** What the harness and a relay open connections of their tunnel for. */
+import type { Runtime } from '../../core/contracts/stacks.ts';
 
 /** From the relay: a connection has arrived at `host`. From the harness: the relay is to open it to its node. */
 export interface Call {
@@ -23,6 +24,9 @@ export type Question =
   | { readonly does: 'add-table'; readonly name: string; readonly body: string }
   | { readonly does: 'list-table' | 'remove-table'; readonly name: string }
   | { readonly does: 'list-files' | 'find-sqlite'; readonly root: string; readonly leftOut: readonly string[] }
+  /** Both are about all the processes that the relay can see. */
+  | { readonly does: 'find-runtime' }
+  | { readonly does: 'dump-stacks'; readonly runtime: Runtime }
   | { readonly does: 'list-ports' };
 
 export interface RelaySettings {

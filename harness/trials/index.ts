@@ -22,4 +22,5 @@ export {
   stillHeldIn,
   timeLeftOf,
   waitingIn,
+  withDumpedSites,
 } from './verdict/index.ts';

@@ -1,7 +1,8 @@
 /** What the counts of a link can't tell: which of its failures come from loops whose pace the load doesn't change. */
 
 import type { EdgeName } from '../../core/contracts/links.ts';
-import type { StormFacts } from '../../core/evidence/storm.ts';
+import type { Loops, StormFacts } from '../../core/evidence/storm.ts';
+import { defined } from '../../core/util/defined.ts';
 import { clients } from '../select-links.ts';
 import { type Failed, jobOf, type Outage, triesIn } from './tries.ts';
 
@@ -26,9 +27,16 @@ export function loopsOf(
         headOfLine: headOfLineIn(own),
         ...(own[0]?.from !== clients && triesIn(own, { ...outage, ofCustomers })),
       };
-      return [name, loops];
+      return [name, { ...loops, ...defined({ mostTried: mostTriedIn(own, loops.withoutPause?.request) }) }];
     }),
   );
+}
+
+/** `looping`: the request that one job has repeated without a pause. If it is another, a finding may mean either. */
+function mostTriedIn(failed: readonly Failed[], looping: string | undefined): Loops['mostTried'] {
+  const kinds = [...Map.groupBy(failed, ({ name, shape }) => `${name} ${shape}`).values()];
+  const { name, shape } = kinds.find(({ length }) => 2 * length > failed.length)?.[0] ?? {};
+  return name !== undefined && name === (looping ?? name) ? { name, ...defined({ shape }) } : undefined;
 }
 
 /**

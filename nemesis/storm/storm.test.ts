@@ -47,6 +47,14 @@ it.each([
 });
 
 it.each([
+  ['has most failures', ['POST /a', 'POST /b', 'POST /b'], { name: 'POST /b' }],
+  ['stands out from no other', ['POST /a', 'POST /b'], undefined],
+])('knows the request that was multiplied unless it is in doubt: one %s', (_, names, expected) => {
+  const failed = names.map((name, at): Failed => ({ ...edge, name, receivedAt: at * 1e9 }));
+  expect(loopsOf(failed, [], outage, roleOf)['order->payment']?.mostTried).toEqual(expected);
+});
+
+it.each([
   ['at once', 5, 1, 6],
   ['with a back-off', 200, 1, undefined],
   ['side by side', 5, 100, undefined],

@@ -8,7 +8,7 @@ import { type Loops, oneLayerTriesMax } from '../../core/evidence/storm.ts';
 import { defined } from '../../core/util/defined.ts';
 
 export type Failed = Pick<TrafficRecord, 'from' | 'to' | 'receivedAt' | 'idempotencyKey' | 'journeys'> &
-  Partial<Pick<TrafficRecord, 'name' | 'path' | 'requestDigest' | 'failedBodyDigest' | 'endedAt'>>;
+  Partial<Pick<TrafficRecord, 'name' | 'shape' | 'path' | 'requestDigest' | 'failedBodyDigest' | 'endedAt'>>;
 
 export const jobOf = ({ idempotencyKey, journeys }: Failed): string | undefined => journeys?.[0] ?? idempotencyKey;
 

@@ -27,7 +27,7 @@ const client = 'client';
 const isRead = (request: string): boolean => /^(?:GET|HEAD|OPTIONS|query) /.test(request);
 /** A GET that does this has started work, whatever its method promises. */
 const handsOver = /^(?:[LR]PUSH|XADD|PUBLISH|PRODUCE) /i;
-const withoutNumbers = (text: string): string => text.replace(/ #\d+/g, '');
+export const withoutNumbers = (text: string): string => text.replace(/ #\d+/g, '');
 
 export const isSameSeam = (one: Seam, other: Seam): boolean =>
   one.from === other.from && one.to === other.to && one.request === other.request;

@@ -107,6 +107,41 @@ it('names the line of the failed request, and that which has written the other h
   ]);
 });
 
+it.each([
+  ['one line sends', [7, 7], [7]],
+  ['several lines send', [7, 8], []],
+])('names the line of a storm if %s the request that was multiplied', (_, lines, expected) => {
+  const multiplied = { from: 'api', to: 'pay', request: 'POST /charges' };
+  const seams = [
+    { ...multiplied, request: 'POST /holds', sites: [{ file: 'a.go', line: 1 }] },
+    ...lines.map((line, at) => ({
+      ...multiplied,
+      request: `POST /charges${at ? ' #2' : ''}`,
+      sites: [{ file: 'a.go', line }],
+    })),
+  ];
+  const explored = teamExplored([['api>pay POST /holds', { kind: 'check', checker: 'storms', multiplied }]], [], {
+    journeys: [{ name: 'team', seams, effects: [] }],
+  });
+  expect(findingsOf(explored)[0]?.sites.map(({ line }) => line)).toEqual(expected);
+});
+
+it.each([
+  ['its stale write', 'members', [2, 1]],
+  ['the call', 'pay/charges', [1]],
+])('names first the line of %s, if that has done the harm after a pause before a call', (_, table, expected) => {
+  const seams = [
+    { from: 'api', to: 'db', request: 'UPDATE teams' },
+    { from: 'api', to: 'pay', request: 'POST /charges' },
+    { from: 'api', to: 'db', request: 'UPDATE teams #2' },
+  ].map((seam, line) => ({ ...seam, sites: [{ file: 'a.go', line }] }));
+  const ending = { kind: 'doubled', harmed: { table, is: 'doubled', of: 'row' }, staleWrite: 'UPDATE teams' } as const;
+  const explored = teamExplored([['api>pay POST /charges', ending]], [], {
+    journeys: [{ name: 'team', seams, effects: [] }],
+  });
+  expect(findingsOf(explored)[0]?.sites.map(({ line }) => line)).toEqual(expected);
+});
+
 it('names an email by its subject', () => {
   const lost = (subject: string): Met => [
     'api>smtp DATA',

@@ -26,7 +26,7 @@ import { type SeamSite, sitesOf } from './sites.ts';
 
 export { stepAt } from './causes.ts';
 export { isPayment } from './severity.ts';
-export type { SeamSite } from './sites.ts';
+export { type SeamSite, seamsOf } from './sites.ts';
 
 export interface Finding {
   /** The same in every run, whatever the counts, the texts and the lines of code are. */
@@ -138,7 +138,7 @@ function findingOf(cause: string, own: readonly Placed[], crash: Crash | undefin
     endings,
     crash,
     trials,
-    sites: trials[0] === undefined ? [] : sitesOf(trials[0], lead?.ending.harmed, exploration),
+    sites: trials[0] === undefined ? [] : sitesOf(trials[0], lead?.ending, exploration),
     policy: policyFor(
       endings.filter((one) => !tails.includes(one)),
       tails,

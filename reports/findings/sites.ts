@@ -1,7 +1,7 @@
 /** The lines of code that a finding is about: where its request fails, and where the harmed effect is written. */
 import type { CallSite } from '../../core/evidence/call-sites.ts';
-import type { Exploration, Harmed, Seam, Trial } from '../../core/evidence/exploration.ts';
-import { isSameSeam, stepAt } from './causes.ts';
+import type { Ending, Exploration, Harmed, Seam, Trial } from '../../core/evidence/exploration.ts';
+import { isSameSeam, stepAt, withoutNumbers } from './causes.ts';
 import { writes } from './writes.ts';
 
 export interface SeamSite extends CallSite {
@@ -11,8 +11,57 @@ export interface SeamSite extends CallSite {
   readonly callers: readonly CallSite[];
 }
 
-export function sitesOf(trial: Trial, harmed: Harmed | undefined, { journeys }: Exploration): readonly SeamSite[] {
-  const seams = journeys.find(({ name }) => name === trial.journey)?.seams ?? [];
+/** The seams whose lines a finding shows, if they have any. */
+export function seamsOf(
+  { trials: [trial], endings: [ending] }: { readonly trials: readonly Trial[]; readonly endings: readonly Ending[] },
+  exploration: Exploration,
+): readonly Seam[] {
+  if (ending?.multiplied) return occurrencesOf(ending.multiplied, exploration);
+  return trial === undefined ? [] : failedAndHarmed(trial, ending ?? {}, exploration);
+}
+
+export function sitesOf(trial: Trial, ending: Ending | undefined, exploration: Exploration): readonly SeamSite[] {
+  const [failed, ...others] = seamsOf({ trials: [trial], endings: ending ? [ending] : [] }, exploration);
+  if (failed === undefined) return [];
+  if (ending?.multiplied) {
+    // If several lines send it, the counts don't tell which of them was multiplied.
+    const startOf = ({ sites = [] }: Seam, at: number): string =>
+      sites
+        .slice(0, at + 1)
+        .map(placeOf)
+        .join();
+    const shared = failed.sites?.filter((_, at) => others.every((one) => startOf(one, at) === startOf(failed, at)));
+    return siteOf({ ...failed, request: ending.multiplied.request, sites: shared ?? [] });
+  }
+  // Some drivers send a COMMIT from a thread of their own.
+  const alike = seamsIn(trial, exploration).filter(
+    ({ transaction }) => transaction !== undefined && transaction === failed.transaction,
+  );
+  const own = [failed, ...alike.toReversed()].find((seam) => seam.sites?.[0] !== undefined);
+  const sites = [own ?? failed, ...others].flatMap(siteOf);
+  return sites.filter((site) => sites.find((one) => placeOf(one) === placeOf(site)) === site);
+}
+
+const placeOf = ({ file, line }: CallSite): string => `${file}:${line}`;
+
+const siteOf = ({ request, sites: [site, ...callers] = [] }: Seam): readonly SeamSite[] =>
+  site === undefined ? [] : [{ ...site, request, callers }];
+
+const seamsIn = ({ journey }: Trial, { journeys }: Exploration): readonly Seam[] =>
+  journeys.find(({ name }) => name === journey)?.seams ?? [];
+
+const occurrencesOf = (wanted: NonNullable<Ending['multiplied']>, { journeys }: Exploration): readonly Seam[] =>
+  journeys
+    .flatMap(({ seams }) => seams)
+    .filter((seam) => isSameSeam({ ...seam, request: withoutNumbers(seam.request) }, wanted))
+    .filter(({ shape }) => shape === wanted.shape);
+
+function failedAndHarmed(
+  trial: Trial,
+  { harmed, staleWrite }: Partial<Ending>,
+  exploration: Exploration,
+): readonly Seam[] {
+  const seams = seamsIn(trial, exploration);
   const aim = trial.failures[0]?.seam;
   // An outage under load has no seam.
   const failed = seams.find((seam) =>
@@ -26,14 +75,14 @@ export function sitesOf(trial: Trial, harmed: Harmed | undefined, { journeys }: 
     // Of several, nothing tells which one is meant.
     return writers.length === 1 ? writers[0] : undefined;
   };
-  // Some drivers send a COMMIT from a thread of their own.
-  const alike = seams.filter(({ transaction }) => transaction !== undefined && transaction === failed.transaction);
-  const own = [failed, ...alike.toReversed()].find((seam) => seam.sites?.[0] !== undefined);
   const writer = writerOf(harmed?.table) ?? receiverOf(failed, harmed, seams);
-  const sites = [own, writer, writerOf(harmed?.left)].flatMap((seam) =>
-    seam?.sites?.[0] === undefined ? [] : { ...seam.sites[0], request: seam.request, callers: seam.sites.slice(1) },
-  );
-  return sites.filter((site) => sites.find(({ file, line }) => file === site.file && line === site.line) === site);
+  const stale = seams
+    .slice(seams.indexOf(failed) + 1)
+    .find(({ from, request }) => from === failed.from && withoutNumbers(request) === staleWrite);
+  // A fence belongs at the stale write, unless the call before it has done the harm.
+  const isOfCall =
+    harmed !== undefined && (writes(failed, harmed.table) || receiverOf(failed, harmed, seams) !== undefined);
+  return [!isOfCall && stale, failed, writer, writerOf(harmed?.left)].flatMap((seam) => seam || []);
 }
 
 /** The write with which the callee serves this call. A check of its key or its token belongs there. */

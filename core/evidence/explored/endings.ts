@@ -2,6 +2,7 @@
 import type { Verdict } from '../../history/index.ts';
 import type { FixName } from '../fixes.ts';
 import { type EndingKind, endingKinds } from './ending-kinds.ts';
+import type { Seam } from './trials.ts';
 
 /** What an ending hurts, the worst first. */
 export const harms = ['money', 'outside effect', 'read', 'record'] as const;
@@ -90,8 +91,12 @@ export interface Ending {
   readonly customer?: string;
   /** Under load: it came with a takeover. The same harm after a lost response has another cause, and another fix. */
   readonly isOfTakeover?: true;
+  /** Of a node that was paused before a call: the name of the first write that was applied for its job afterwards. */
+  readonly staleWrite?: string;
   /** Under load: it stands for a violation that this checker has found. */
   readonly checker?: string;
+  /** Of a retry storm: the request that the retries have multiplied, without an occurrence. */
+  readonly multiplied?: Pick<Seam, 'from' | 'to' | 'request' | 'shape'>;
   /** Of that trial: a `SubjectStory` of the reports. */
   readonly story?: object;
   /** Of that trial, if it is a race. */

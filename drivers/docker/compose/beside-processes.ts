@@ -41,6 +41,7 @@ export function besideProcesses(options: ComposeDriverOptions, open: (journal: J
     status: (node) => of(node).status(node),
     isDraining: async (node) => (await of(node).isDraining?.(node)) === true,
     isComputing: async (node) => (await of(node).isComputing?.(node)) === true,
+    openStacks: async (node) => of(node).openStacks?.(node),
     collectLog: (node) => containers.collectLog(node),
     openVolumes: async (nodes) => [
       ...((await processes.openVolumes?.(nodes.filter(isProcess))) ?? []),

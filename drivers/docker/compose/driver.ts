@@ -14,6 +14,7 @@ import type {
 } from '../../../core/contracts/driver.ts';
 import type { ComposeProject } from '../../../core/contracts/project.ts';
 import type { SqliteFile } from '../../../core/contracts/sqlite-files.ts';
+import type { StackReader } from '../../../core/contracts/stacks.ts';
 import type { Volume } from '../../../core/contracts/volumes.ts';
 import { counted } from '../../../core/util/counted.ts';
 import { withDeadline, within } from '../../../core/util/deadline.ts';
@@ -35,6 +36,7 @@ import { explainFailedStart } from './failed-start.ts';
 import { passesHealthCheck } from './health-checks.ts';
 import { holderOf, nameServer } from './holders.ts';
 import { placeHooks } from './hooks.ts';
+import { openStacks } from './stacks.ts';
 import { type OpenVolumes, openVolumes } from './volumes.ts';
 
 export interface ComposeDriverOptions {
@@ -179,6 +181,12 @@ export class ComposeDriver implements ProjectDriver {
 
   async findSqlite(): Promise<readonly SqliteFile[]> {
     return this.#volumes.at(-1)?.findSqlite() ?? [];
+  }
+
+  async openStacks(name: string): Promise<StackReader | undefined> {
+    const [node, docker, image] = [this.#watched.get(name), this.#engine?.docker, this.#created?.relayImage];
+    if (node === undefined || docker === undefined || image === undefined) return undefined;
+    return within(engineWorksMs, openStacks(node, { docker, image, labels: labelsOf(this.#options.journal.runId) }));
   }
 
   onExit(listener: (node: string, exit: NodeExit) => void): () => void {

@@ -10,6 +10,9 @@ import { connect, createServer, Socket } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { serveNames } from '../../networks/name-server.ts';
+import { procIds } from '../../process-table.ts';
+import { dumpAmong } from '../../stacks/dump.ts';
+import { runtimeAmong } from '../../stacks/runtimes.ts';
 import { findSqlite } from '../../volumes/find-sqlite.ts';
 import { Lister } from '../../volumes/lister.ts';
 import { splice } from '../splice.ts';
@@ -75,6 +78,10 @@ async function answer(question: Question): Promise<string> {
       return JSON.stringify(listerOf(question.root, question.leftOut).list());
     case 'find-sqlite':
       return JSON.stringify(findSqlite(question.root, question.leftOut));
+    case 'find-runtime':
+      return runtimeAmong(procIds())?.runtime ?? '';
+    case 'dump-stacks':
+      return dumpAmong(procIds(), question.runtime);
     case 'try-rules':
       return tryTable(question.for === 'calls' ? relayRules(own, false) : 'chain lose { counter drop; }');
     case 'add-table':

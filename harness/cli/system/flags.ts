@@ -83,7 +83,7 @@ const systemFlags: readonly Omit<Flag, 'group'>[] = [
   {
     name: 'lines',
     kind: 'switch',
-    description: 'Find the line of code that sends each request; --no-lines loads no hook into your services',
+    description: 'Find the line of code that sends each request; --no-lines loads no hook, and takes no thread dump',
     defaultText: 'on',
   },
 ];

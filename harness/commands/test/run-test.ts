@@ -127,8 +127,9 @@ export async function carryOut(
     limitGarbage(config, 5);
     const judgement = await judge(run, evidence);
     const results = share ? await share.judge(run, evidence, judgement, lanes) : { evidence, judgement };
+    const withLines = (await share?.withDumpedLines(run, results.evidence)) ?? results.evidence;
     run.observer.phase('report');
-    return await report(run, results.evidence, results.judgement, io);
+    return await report(run, withLines, results.judgement, io);
   } catch (error) {
     await share?.end(run, true);
     await reportError(run, error, io);

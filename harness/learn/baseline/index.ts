@@ -4,6 +4,7 @@ export { type Learned, pauseMsOf } from './baseline.ts';
 export { describeBlindSpots, describeUnread, hasUnreadQueue } from './blind-spots.ts';
 export { type CleanRun, type LearningContext, problemOf } from './clean-run.ts';
 export { journeyOf } from './describe.ts';
+export { canBeHeld, type FoundLines, HeldRequests, type WantedLines } from './held-requests.ts';
 export { Lateness } from './lateness.ts';
 export type { Learning, Lessons } from './learn.ts';
 export { notComparedIn } from './not-compared.ts';

@@ -1,5 +1,6 @@
 /** Makes a `RunningSystem` of the real nodes of a run. */
 
+import type { StackReader } from '../../../core/contracts/stacks.ts';
 import { readStory } from '../../../reports/index.ts';
 import type { JourneySource } from '../../customers/index.ts';
 import {
@@ -102,6 +103,7 @@ export async function connect(
     requireProxied: () => deployment.unfenced?.requireProxied(),
     calledOutside: async () => ('attach' in driver && (await driver.calledOutside?.())) || [],
     followLog: (node) => followLog(driver, run.directory, node),
+    ...(driver.openStacks && run.config.attach === undefined && { openStacks: (node) => openStacks(run, node) }),
     async storyOf(subject) {
       await flush(run);
       const retell = reteller(
@@ -116,4 +118,15 @@ export async function connect(
       );
     },
   };
+}
+
+async function openStacks({ driver, directory }: Run, node: string): Promise<StackReader | undefined> {
+  const reader = await driver.openStacks?.(node);
+  if (reader?.runtime !== 'go') return reader;
+  const readLog = await followLog(driver, directory, node);
+  const dump = async (): Promise<string> => {
+    await reader.dump();
+    return readLog().finally(() => driver.restart(node));
+  };
+  return { ...reader, dump };
 }

@@ -1,5 +1,6 @@
 /** All that the explorer needs of a system. `deployed.ts` makes it of real nodes, and tests simulate it. */
 
+import type { StackReader } from '../../../core/contracts/stacks.ts';
 import type { StandIns } from '../../../core/contracts/stand-ins.ts';
 import type { Subject } from '../../../core/evidence/journeys.ts';
 import type { ProxyPlane } from '../../../proxy/index.ts';
@@ -71,6 +72,8 @@ export interface RunningSystem extends Pick<OpenSource, 'isSparing' | 'visit' | 
   calledOutside(): Promise<readonly { readonly from: string; readonly to: string }[]>;
   /** Resolves with a function that reads what this node has printed from now on. */
   followLog?(node: string): Promise<() => Promise<string>>;
+  /** Unlike the driver's, the dump of Go has the stacks, and starts its node again. Absent: there can be none. */
+  openStacks?(node: string): Promise<StackReader | undefined>;
   /** A `SubjectStory` of the reports. */
   storyOf(subject: Subject): Promise<object>;
   /** Resolves with the remarks that the journal must get. */

@@ -1,7 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { RequestView } from '../../../core/contracts/links.ts';
 import { postgresDialect, scriptOf } from '../../../proxy/index.ts';
 import { chooser, type Sample } from './choose.ts';
@@ -9,8 +6,8 @@ import { type Frame, frameFinder } from './frames.ts';
 import { join, type Sent } from './join.ts';
 import { framesInLog } from './logged.ts';
 import type { Gate, Write } from './notes.ts';
-import { ProjectFiles } from './project-files.ts';
 import { ownFrames } from './stacks.ts';
+import { projectOf } from './test-support/project.ts';
 
 const sent = (connection: number, text: string): Sent => ({
   bytes: Buffer.from(text),
@@ -31,16 +28,6 @@ function frame(place: string): Frame {
 
 const framesOf = (places: string): readonly Frame[] => places.split(' ').map(frame);
 const firstOf = ([first]: readonly Frame[] = []): string | undefined => first && `${first.file}:${first.line}`;
-
-function projectOf(files: Readonly<Record<string, string>>): ProjectFiles {
-  const root = mkdtempSync(path.join(tmpdir(), 'lines-'));
-  onTestFinished(() => rmSync(root, { recursive: true }));
-  for (const [name, text] of Object.entries(files)) {
-    mkdirSync(path.dirname(path.join(root, name)), { recursive: true });
-    writeFileSync(path.join(root, name), text);
-  }
-  return new ProjectFiles(root);
-}
 
 describe('the join', () => {
   const writes = (...texts: string[]): Write[] => texts.map((text) => ({ bytes: Buffer.from(text), stack: [] }));

@@ -14,10 +14,22 @@ export const isOfLibrary = (file: string): boolean => packages.test(file) || lau
 /** Its paths are relative, with slashes. */
 export class ProjectFiles {
   readonly #root: string;
+  #all: readonly string[] | undefined;
   #byName: ReadonlyMap<string, readonly string[]> | undefined;
 
   constructor(root: string) {
     this.#root = real(root);
+  }
+
+  /** Without those of libraries. */
+  get all(): readonly string[] {
+    this.#all ??= this.#list();
+    return this.#all;
+  }
+
+  named(name: string): readonly string[] {
+    this.#byName ??= Map.groupBy(this.all, (one) => path.posix.basename(one));
+    return this.#byName.get(name) ?? [];
   }
 
   read(file: string): string | undefined {
@@ -41,17 +53,18 @@ export class ProjectFiles {
     const same = path.relative(this.#root, file);
     const isHere = path.isAbsolute(file) && (text !== undefined || isWithin(file, this.#root));
     if (isHere && existsSync(file) && hasText(same)) return same;
-    this.#byName ??= Map.groupBy(this.#list(), (one) => path.posix.basename(one));
     const wanted = file.split('/').reverse();
     const sharedBy = (one: string): number =>
       [...one.split('/').reverse(), undefined].findIndex((part, at) => part === undefined || part !== wanted[at]);
-    const candidates = (this.#byName.get(wanted[0] ?? '') ?? []).filter(hasText).filter(
-      // A name alone may be that of any library's file.
-      (one) =>
-        text !== undefined ||
-        sharedBy(one) === Math.min(wanted.filter(Boolean).length, one.split('/').length) ||
-        sharedBy(one) > 1,
-    );
+    const candidates = this.named(wanted[0] ?? '')
+      .filter(hasText)
+      .filter(
+        // A name alone may be that of any library's file.
+        (one) =>
+          text !== undefined ||
+          sharedBy(one) === Math.min(wanted.filter(Boolean).length, one.split('/').length) ||
+          sharedBy(one) > 1,
+      );
     const best = candidates.filter((one) => sharedBy(one) === maxOf(candidates.map(sharedBy)));
     return best.length === 1 ? best[0] : undefined;
   }

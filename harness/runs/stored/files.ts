@@ -49,6 +49,8 @@ export const runFiles = {
   lessons: 'data/.learned',
   /** With `--control`: the directory of the second run, with which this one is compared. */
   control: 'control',
+  /** The copy of the system that was asked for thread dumps. Nothing in it is evidence. */
+  lines: 'lines',
 } as const;
 
 /** A run that is planned to last longer has gigabytes of traffic and signals, so these files are compressed. */

@@ -20,7 +20,7 @@ import { endingsIn } from './endings.ts';
 import { noticesOnChance } from './known-harms.ts';
 import { lateChangesIn } from './late-changes.ts';
 import { type Entry, entriesOf, type Log, lanesIn } from './log.ts';
-import { withLoggedSites } from './logged-sites.ts';
+import { withDumpedSites, withLoggedSites } from './logged-sites.ts';
 import { isCutShort } from './next.ts';
 import { type TrialState, trialsIn, wasApart } from './trials.ts';
 
@@ -79,7 +79,7 @@ export function explorationOf(log: Log): Exploration {
     ...(settings.shards && { shards: { ...settings.shards, made: shards } }),
     ...(settings.ignored && { ignored: [...new Set(beginnings.flatMap(({ ignored = [] }) => ignored))] }),
     ...(lanes.length > 1 && !settings.shards && { lanes: lanes.length }),
-    journeys: withLoggedSites(joinedJourneys(learned.flatMap(({ journeys }) => journeys)), log),
+    journeys: withDumpedSites(withLoggedSites(joinedJourneys(learned.flatMap(({ journeys }) => journeys)), log), log),
     ...joinedScope(learned),
     masks: [...new Set(learned.flatMap(({ masks }) => masks))].sort(),
     notCompared: firstOfEachName(entriesOf(log, 'closed').flatMap(({ notCompared = [] }) => notCompared)),

@@ -38,6 +38,7 @@ export {
   type Sort,
   watchMsIn,
 } from './log.ts';
+export { withDumpedSites } from './logged-sites.ts';
 export { type Due, type DueTry, next } from './next.ts';
 export { examplesIn, firstLateLane } from './order.ts';
 export { type Recheck, recheckedIn, widening } from './recheck.ts';

@@ -180,6 +180,8 @@ interface Kinds {
     readonly kind: string;
     readonly sites: readonly CallSite[];
   };
+  /** Thread dumps have shown the line of this seam. It comes after the verdict, and so after `ended`. */
+  dumped: { readonly journey: string; readonly seam: string; readonly sites: readonly CallSite[] };
   /** The user was told of an ending, perhaps while its attempt was still waiting. */
   sighted: { readonly id: string; readonly text: string };
   /** A check has shown that the endings of these attempts did not last or were not their own. */

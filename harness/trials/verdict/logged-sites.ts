@@ -1,4 +1,4 @@
-/** Gives seams that have no line one from the stacks that their services have logged. */
+/** Gives seams that have no line one from the stacks that their services have logged or dumped. */
 import type { ExploredJourney } from '../../../core/evidence/exploration.ts';
 import type { CallSite } from '../../../core/evidence/index.ts';
 import { seamName } from '../../plan/index.ts';
@@ -25,6 +25,18 @@ export function withLoggedSites(journeys: readonly ExploredJourney[], log: Log):
       const sites = stacks[0]?.sites.slice(0, sitesMax) ?? [];
       const isAgreed = sites.length > 0 && stacks.every((one) => isSame(one.sites[0], sites[0]));
       return isAgreed && seam.sites === undefined ? { ...seam, sites } : seam;
+    }),
+  }));
+}
+
+/** They replace those from a log, which are less certain. */
+export function withDumpedSites(journeys: readonly ExploredJourney[], log: Log): readonly ExploredJourney[] {
+  const all = entriesOf(log, 'dumped');
+  return journeys.map((journey) => ({
+    ...journey,
+    seams: journey.seams.map((seam) => {
+      const dumped = all.find((one) => one.journey === journey.name && one.seam === seamName(seam));
+      return dumped ? { ...seam, sites: dumped.sites } : seam;
     }),
   }));
 }

@@ -3,7 +3,17 @@ import { mkdirSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import type { JourneySource, OpenSource } from '../../../customers/index.ts';
 import { connect, Instance, LineFinder, mendPools, type RunningSystem } from '../../../learn/index.ts';
-import { type Deployment, deploy, openRun, type Run, stopCopy, takeRemarks, tearDown } from '../../../runs/index.ts';
+import {
+  type Deployment,
+  deploy,
+  exercise,
+  openRun,
+  type Run,
+  runFiles,
+  stopCopy,
+  takeRemarks,
+  tearDown,
+} from '../../../runs/index.ts';
 import { scaled } from '../../../system/index.ts';
 import type { SecondNode } from '../../../trials/index.ts';
 import type { Share } from '../parts/index.ts';
@@ -34,17 +44,12 @@ export class Copies {
   async start(number: number, secondNode?: SecondNode): Promise<Copy> {
     const { run, deployment } = number === 1 ? this.#first : await this.#replace(number, secondNode);
     const source = await this.#source.open(run, deployment);
-    const { rulings, options, others } = this.#share;
-    const access = {
-      rulings,
-      allowWrites: options.allowWrites === true,
-      hasLanes: options.lane !== undefined || others?.areAskedFor === true,
-    };
+    const { options } = this.#share;
     const { config, secrets } = run;
     // Without hooks, it still finds lines in the logs.
     const lines = LineFinder.of(run.hooks) ?? new LineFinder({ mask: (text) => secrets.shown(text, 'strict') });
     const instance = new Instance({
-      ...(await connect(run, deployment, { ...this.#source, open: async () => source }, access)),
+      ...(await connect(run, deployment, { ...this.#source, open: async () => source }, this.#access)),
       lines: config.findsLines === false ? undefined : lines,
       startedAt: run.openedAt,
       close: () => this.#close(run),
@@ -57,6 +62,28 @@ export class Copies {
       await mendPools(instance, config, this.#source.journeys);
     this.current = { run, deployment, instance, source };
     return this.current;
+  }
+
+  /** One more copy, after all others have stopped. It shares nothing with the run, and is stopped after `use`. */
+  async aside(whole: Run, signal: AbortSignal, use: (instance: Instance) => Promise<void>): Promise<void> {
+    const directory = path.join(whole.directory, runFiles.lines);
+    mkdirSync(directory);
+    const observer = { ...whole.observer, phase: () => undefined, note: () => undefined };
+    const own = { ...this.#first.run, signal, directory, observer, hooks: undefined };
+    const run = openRun(own, own);
+    await exercise(run, async (_, deployment) => {
+      const system = await connect(run, deployment, this.#source, this.#access);
+      await use(new Instance({ ...system, startedAt: run.openedAt, close: async () => [] }));
+    }).finally(() => {
+      whole.seen.leftovers = [...whole.seen.leftovers, ...run.seen.leftovers];
+    });
+    signal.throwIfAborted();
+  }
+
+  get #access(): Parameters<typeof connect>[3] {
+    const { rulings, options, others } = this.#share;
+    const hasLanes = options.lane !== undefined || others?.areAskedFor === true;
+    return { rulings, allowWrites: options.allowWrites === true, hasLanes };
   }
 
   /** Stops the last copy, unless that is the run's own. */

@@ -13,6 +13,7 @@ import { explorationOf, progressOf, type WiredExploration, wireExploration } fro
 import type { Share } from '../parts/index.ts';
 import { conclude } from './conclude.ts';
 import { Copies, type Copy } from './copies.ts';
+import { DumpedLines } from './dumped-lines.ts';
 import { followJournal } from './journal.ts';
 import { CustomerLoad } from './load.ts';
 import { type Repetition, repetitionOf } from './repeat.ts';
@@ -73,7 +74,14 @@ export async function openCustomers(
     onEntry: followJournal(share, load, known),
   });
   wired.recorder.ask(share.known.resumed?.questions ?? []);
-  await wired.instances.open();
+  const { instance } = await wired.instances.open();
+  // The first lane finds the lines for all.
+  if (config.findsLines !== false && options.lane === undefined && share.findLines === undefined) {
+    const dumped = new DumpedLines(run, copies);
+    await dumped.survey(instance);
+    share.findLines = async (judged, signal, leftMs) =>
+      wired.instances.lessons ? dumped.find(judged, wired.instances.lessons, signal, leftMs) : [];
+  }
   return {
     get copy() {
       return copies.current;

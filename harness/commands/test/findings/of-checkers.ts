@@ -5,8 +5,9 @@ import { logPattern } from '../../../../checkers/log-pattern/index.ts';
 import { storms } from '../../../../checkers/storms/index.ts';
 import type { Ending, Exploration, Trial } from '../../../../core/evidence/exploration.ts';
 import { type FaultRecord, factsOf, isFault, type RunEvidence } from '../../../../core/evidence/index.ts';
+import { type RoleLink, sumIn } from '../../../../core/evidence/link-load.ts';
 import { noEvidence } from '../../../../core/evidence/run.ts';
-import { storm } from '../../../../core/evidence/storm.ts';
+import { type StormFacts, storm } from '../../../../core/evidence/storm.ts';
 import type { CheckResult, RunVerdict } from '../../../../core/history/index.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import { checkLimits, type Run } from '../../../runs/index.ts';
@@ -16,6 +17,7 @@ import type { NamedFaults } from './effects.ts';
 export interface Violation extends Required<Pick<Ending, 'id' | 'checker' | 'summary' | 'command' | 'test'>> {
   /** The name of its fault or trial. */
   readonly cause: string;
+  readonly multiplied?: NonNullable<Ending['multiplied']>;
 }
 
 /** A line of a log has no time, so no fault can be blamed for it. */
@@ -76,9 +78,10 @@ export async function judgeStorm(
 
 /** Those of a run that is judged again. The accept file has no say in them. */
 export const storedViolationsIn = ({ endings, trials }: Exploration): readonly Violation[] =>
-  endings.flatMap(({ id, checker, summary, command, test, trial }) => {
+  endings.flatMap(({ id, checker, summary, command, test, trial, multiplied }) => {
     const causes = [trial, ...trials.flatMap((one) => (one.endings.includes(id) ? one.name : []))];
-    return checker === undefined ? [] : causes.map((cause) => ({ id, checker, summary, command, test, cause }));
+    const common = { id, summary, command, test, ...defined({ multiplied }) };
+    return checker === undefined ? [] : causes.map((cause) => ({ ...common, checker, cause }));
   });
 
 /** The checker names only the worst link of a storm. A known link must not hide the next, so it is asked again. */
@@ -89,8 +92,13 @@ async function stormsIn(evidence: RunEvidence, found: readonly Data[]): Promise<
   const recorded = (effects?.recording as NamedFaults | undefined)?.faults ?? [];
   const own = found.map(({ clause, fault, from, to }): Violation => {
     const { name: cause = anyFault, command = '', test = '' } = recorded.find(({ id }) => id === fault) ?? {};
-    const [callee] = faults.flatMap((one) => (one.id === fault ? [factsOf(one, storm)?.callee] : []));
-    const common = { id: idOfStorm({ clause, from, to, callee }), checker: storms.name, cause, command, test };
+    const [facts] = faults.flatMap((one) => (one.id === fault && factsOf(one, storm)) || []);
+    const callee = facts?.callee;
+    const link = linkLoad.links.find((one) => one.from === from && one.to === to);
+    const common = {
+      ...{ id: idOfStorm({ clause, from, to, callee }), checker: storms.name, cause, command, test },
+      ...defined({ multiplied: clause === 'no-recovery' ? undefined : facts && link && multipliedOn(link, facts) }),
+    };
     if (clause === 'amplified') return { ...common, summary: `retries amplify the load on ${from} → ${to}` };
     const harm = clause === 'metastable' ? 'retries keep the system down' : "the system doesn't recover";
     return { ...common, summary: `${harm} after an outage of ${callee}` };
@@ -102,6 +110,13 @@ async function stormsIn(evidence: RunEvidence, found: readonly Data[]): Promise<
   const rest = { ...evidence, linkLoad: { ...linkLoad, links } };
   const further = dataIn(await storms.check(rest, checkLimits)).filter(({ clause }) => clause === 'amplified');
   return [...own, ...(await stormsIn(rest, further))];
+}
+
+function multipliedOn({ from, to, failed, failedConnects }: RoleLink, facts: StormFacts): Ending['multiplied'] {
+  const { name, shape } = facts.loops?.[`${from}->${to}`]?.mostTried ?? {};
+  // No line of the application's sends the reconnects of a driver.
+  const areConnects = sumIn(failedConnects, facts.failing) > sumIn(failed, facts.failing);
+  return name === undefined || areConnects ? undefined : { from, to, request: name, ...defined({ shape }) };
 }
 
 /** From the counts, because the checker quotes only the first lines of each kind. */

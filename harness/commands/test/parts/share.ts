@@ -3,17 +3,20 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Rulings } from '../../../../checkers/effects/index.ts';
+import type { Exploration } from '../../../../core/evidence/exploration.ts';
 import type { RunEvidence } from '../../../../core/evidence/index.ts';
+import { judgedIn, withJudged } from '../../../../core/evidence/run.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import { messageOf } from '../../../../core/util/message-of.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import { commandNameOf, quoted } from '../../../config/index.ts';
 import type { JourneySource } from '../../../customers/index.ts';
-import { type Handling, handlingOf } from '../../../learn/index.ts';
+import { type FoundLines, type Handling, handlingOf } from '../../../learn/index.ts';
 import type { ExploreOptions } from '../../../plan/index.ts';
 import { knownFileOf, readKnown, readRulings, usualAcceptFile } from '../../../rulings/index.ts';
 import type { Judgement, PreparedRun, Run, RunIo } from '../../../runs/index.ts';
 import {
+  addToJournal,
   changeSince,
   claim,
   currentCommit,
@@ -31,6 +34,7 @@ import {
   soakClaim,
   tellerOf,
   type Wiring,
+  withDumpedSites,
 } from '../../../trials/index.ts';
 import { budgetIsUsedUp, deadlineMsOf } from '../budget/index.ts';
 import { endJournal, publishSoFar, withFindings } from '../findings/index.ts';
@@ -74,6 +78,8 @@ export class Share {
   phases!: Phases;
   others: OtherLanes | undefined;
   tell: (message: LaneMessage) => void = () => undefined;
+  /** Absent: it has had no customers, or looks for no lines. */
+  findLines?: (judged: Exploration, signal: AbortSignal, leftMs: number) => Promise<readonly FoundLines[]>;
   readonly #io: RunIo;
   readonly #stopping: AbortController;
   #claims: string | undefined;
@@ -302,6 +308,18 @@ export class Share {
       this.known.rechecking,
       joined?.violations,
     );
+  }
+
+  /** Call it after `judge`. Only the user or the budget stops it, and not what has ended the trials. */
+  async withDumpedLines(run: Run, evidence: RunEvidence): Promise<RunEvidence> {
+    const judged = judgedIn(evidence);
+    const spentMs = Date.now() - (this.wishes.beganAt ?? Date.parse(run.clock.startedAtIso));
+    const leftMs = (deadlineMsOf(run) ?? Number.POSITIVE_INFINITY) - spentMs;
+    const found = (judged && (await this.findLines?.(judged, this.#io.signal, leftMs))) ?? [];
+    if (judged === undefined || found.length === 0) return evidence;
+    const entries = found.map((one) => ({ ...one, is: 'dumped' as const, atMs: msOf(run.clock.now()) }));
+    addToJournal(run, entries);
+    return withJudged(evidence, { ...judged, journeys: withDumpedSites(judged.journeys, entries) });
   }
 
   get #choice(): Fact<'joined'>['choice'] {

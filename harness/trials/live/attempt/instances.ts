@@ -109,6 +109,10 @@ export class Instances {
     return this.#learning?.journeys ?? [];
   }
 
+  get lessons(): Learning['lessons'] | undefined {
+    return this.#learning?.lessons;
+  }
+
   /** Beyond the masks, and what the user has ignored. */
   get notCompared(): NonNullable<Exploration['notCompared']> {
     const { masks, noise, journeys, options } = this;

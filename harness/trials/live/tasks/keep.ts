@@ -90,13 +90,14 @@ export async function recordEnding(
 async function endingOf(lane: Lane, finding: JudgedEnding, attempt: TrialAttempt, outcome: Outcome): Promise<Ending> {
   const { trial, retries } = attempt;
   const foundAfterMs = lane.recorder.sight(finding, trial);
+  const { point, staleWrite } = outcome.takeover?.facts ?? {};
   const ending = {
     ...judgementIn(finding),
     ...lane.repeat(trial),
     trial: trial.name,
     retries,
     foundAfterMs,
-    ...defined({ besides: outcome.besides }),
+    ...defined({ besides: outcome.besides, staleWrite: point === 'call' ? staleWrite?.later?.[0]?.name : undefined }),
     ...(isKnownOutage(lane, finding, trial.name) && confirmedByKnownFile),
   };
   // A story takes time to read, so only the first trial with an ending gets one.
