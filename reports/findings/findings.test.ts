@@ -142,6 +142,23 @@ it.each([
   expect(findingsOf(explored)[0]?.sites.map(({ line }) => line)).toEqual(expected);
 });
 
+it('names first the call that has taken effect in another service, if its caller fails afterwards', () => {
+  const seams = [
+    { from: 'client', to: 'api', request: 'POST /teams' },
+    { from: 'api', to: 'store', request: 'PUT /a' },
+    { from: 'store', to: 'db', request: 'INSERT members', during: 'while store serves PUT /a' },
+    { from: 'api', to: 'db', request: 'COMMIT(INSERT teams)' },
+  ].map((seam, line) => ({ ...seam, sites: [{ file: 'a.go', line }] }));
+  const explored = teamExplored(
+    [['api>db COMMIT(INSERT teams)', { kind: 'doubled', harmed: { table: 'members', is: 'doubled', of: 'row' } }]],
+    [],
+    {
+      journeys: [{ name: 'team', seams, effects: [] }],
+    },
+  );
+  expect(findingsOf(explored)[0]?.sites.map(({ line }) => line)).toEqual([1, 3, 2]);
+});
+
 it('names an email by its subject', () => {
   const lost = (subject: string): Met => [
     'api>smtp DATA',

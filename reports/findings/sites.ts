@@ -1,6 +1,6 @@
 /** The lines of code that a finding is about: where its request fails, and where the harmed effect is written. */
 import type { CallSite } from '../../core/evidence/call-sites.ts';
-import type { Ending, Exploration, Harmed, Seam, Trial } from '../../core/evidence/exploration.ts';
+import type { Ending, Exploration, Seam, Trial } from '../../core/evidence/exploration.ts';
 import { isSameSeam, stepAt, withoutNumbers } from './causes.ts';
 import { writes } from './writes.ts';
 
@@ -21,8 +21,8 @@ export function seamsOf(
 }
 
 export function sitesOf(trial: Trial, ending: Ending | undefined, exploration: Exploration): readonly SeamSite[] {
-  const [failed, ...others] = seamsOf({ trials: [trial], endings: ending ? [ending] : [] }, exploration);
-  if (failed === undefined) return [];
+  const [first, ...others] = seamsOf({ trials: [trial], endings: ending ? [ending] : [] }, exploration);
+  if (first === undefined) return [];
   if (ending?.multiplied) {
     // If several lines send it, the counts don't tell which of them was multiplied.
     const startOf = ({ sites = [] }: Seam, at: number): string =>
@@ -30,15 +30,19 @@ export function sitesOf(trial: Trial, ending: Ending | undefined, exploration: E
         .slice(0, at + 1)
         .map(placeOf)
         .join();
-    const shared = failed.sites?.filter((_, at) => others.every((one) => startOf(one, at) === startOf(failed, at)));
-    return siteOf({ ...failed, request: ending.multiplied.request, sites: shared ?? [] });
+    const shared = first.sites?.filter((_, at) => others.every((one) => startOf(one, at) === startOf(first, at)));
+    return siteOf({ ...first, request: ending.multiplied.request, sites: shared ?? [] });
   }
   // Some drivers send a COMMIT from a thread of their own.
-  const alike = seamsIn(trial, exploration).filter(
-    ({ transaction }) => transaction !== undefined && transaction === failed.transaction,
-  );
-  const own = [failed, ...alike.toReversed()].find((seam) => seam.sites?.[0] !== undefined);
-  const sites = [own ?? failed, ...others].flatMap(siteOf);
+  const orAlike = (seam: Seam): Seam => {
+    const alike = seamsIn(trial, exploration).filter(
+      ({ transaction }) => transaction !== undefined && transaction === seam.transaction,
+    );
+    return [seam, ...alike.toReversed()].find(({ sites }) => sites?.[0] !== undefined) ?? seam;
+  };
+  const aim = trial.failures[0]?.seam;
+  const failed = others.find((seam) => aim && isSameSeam(seam, aim)) ?? first;
+  const sites = [first, ...others].flatMap((seam) => siteOf(seam === failed ? orAlike(seam) : seam));
   return sites.filter((site) => sites.find((one) => placeOf(one) === placeOf(site)) === site);
 }
 
@@ -75,16 +79,21 @@ function failedAndHarmed(
     // Of several, nothing tells which one is meant.
     return writers.length === 1 ? writers[0] : undefined;
   };
-  const writer = writerOf(harmed?.table) ?? receiverOf(failed, harmed, seams);
+  const writer = writerOf(harmed?.table) ?? receiverOf(failed, harmed?.table, seams);
+  // What the failed request was to record has taken effect in another service, as with a charge inside a transaction.
+  const surplus = harmed?.is === 'missing' ? harmed.left : harmed?.table;
+  const call = ofStep
+    .slice(0, ofStep.indexOf(failed))
+    .findLast((seam) => seam.from === failed.from && receiverOf(seam, surplus, seams));
   const stale = seams
     .slice(seams.indexOf(failed) + 1)
     .find(({ from, request }) => from === failed.from && withoutNumbers(request) === staleWrite);
   // A fence belongs at the stale write, unless the call before it has done the harm.
   const isOfCall =
-    harmed !== undefined && (writes(failed, harmed.table) || receiverOf(failed, harmed, seams) !== undefined);
-  return [!isOfCall && stale, failed, writer, writerOf(harmed?.left)].flatMap((seam) => seam || []);
+    harmed !== undefined && (writes(failed, harmed.table) || receiverOf(failed, harmed.table, seams) !== undefined);
+  return [!isOfCall && stale, !isOfCall && call, failed, writer, writerOf(harmed?.left)].flatMap((seam) => seam || []);
 }
 
 /** The write with which the callee serves this call. A check of its key or its token belongs there. */
-const receiverOf = ({ to, request }: Seam, harmed: Harmed | undefined, seams: readonly Seam[]): Seam | undefined =>
-  seams.find((seam) => seam.during === `while ${to} serves ${request}` && harmed && writes(seam, harmed.table));
+const receiverOf = ({ to, request }: Seam, table: string | undefined, seams: readonly Seam[]): Seam | undefined =>
+  seams.find((seam) => seam.during === `while ${to} serves ${request}` && table && writes(seam, table));
