@@ -110,7 +110,7 @@ export function causeOf(one: Placed): string {
   if (harmed.is === 'different') return ['different', harmed.table, ...lacking].join(' ');
   // Several steps may add rows to one table, each with code of its own. But one policy covers all mails.
   const isOfStep = harmed.of === 'row' && harmed.column === undefined && !harmed.isNotification;
-  return `${harmed.is} ${nameOfHarmed(harmed)}${isOfStep ? ` ${step}` : ''}${ending.isOfTakeover ? ' takeover' : ''}`;
+  return `${harmed.is} ${harmed.isRefund ? 'refund ' : ''}${nameOfHarmed(harmed)}${isOfStep ? ` ${step}` : ''}${ending.isOfTakeover ? ' takeover' : ''}`;
 }
 
 const raceOf = (one: Placed): string => `race ${actorsOf(one) ?? one.ending.journey}`;

@@ -294,6 +294,11 @@ it.each<[string, Partial<Ending>, Partial<Ending>]>([
     { kind: 'review', harm: 'money', harmed: { table: 'refunds', is: 'different', of: 'row' }, without: [] },
   ],
   [
+    'a second charge and a second refund in one table',
+    { kind: 'doubled', harmed: { table: 'payments', is: 'doubled', of: 'row' } },
+    { kind: 'doubled', harmed: { table: 'payments', is: 'doubled', of: 'row', isRefund: true } },
+  ],
+  [
     'two harms of one race',
     { isOfRace: true, kind: 'doubled', harmed: { ...member, is: 'doubled' } },
     { isOfRace: true, kind: 'lost update', harmed: { table: 'wallets', is: 'different', of: 'row' } },

@@ -48,7 +48,7 @@ export function staleWritesIn(
   hasEffect: (call: TrafficRecord) => boolean | undefined,
 ): StaleWrites {
   const applied = [...(fate === 'applied' && request ? [request] : []), ...later].flatMap(
-    ({ at }) => records.find(({ receivedAt }) => receivedAt === at) ?? [],
+    ({ at }) => records.find(({ receivedAt, purpose }) => receivedAt === at && purpose !== 'ack') ?? [],
   );
   const isHarmless = (call: TrafficRecord): boolean => {
     const own = records.filter((one) => serves(call, one));

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { mayBeRight } from '../../../core/evidence/exploration.ts';
 import { Oracle } from './assess.ts';
 import { pathOf } from './path.ts';
 import { effectsOf, rulingsOf, success } from './test-support/order.ts';
@@ -110,4 +111,20 @@ it('leaves out what the run has shown to be bookkeeping, unless the accept file 
       .withoutSuspects(chargesWith(['a']), ['charges.key'])
       .map(({ cells }) => [...cells.keys()]);
   expect([left(''), left('roles:\n  charges.key: state\n')]).toEqual([[['amount']], [['amount', 'key']]]);
+});
+
+it('tells a charge from a refund in one table, and offers to accept neither a second nor a missing one', () => {
+  const [charge, refund] = ['charge', 'refund'].map((kind) => `payments amount=19 key=${kind}-* kind=${kind}`);
+  const usual = { order: 'orders customer=$id status=cancelled', charge, refund };
+  const looks = [{}, usual].map((state) => ({ effects: effectsOf(state), isOfOneTransaction: false }));
+  const baseline = { steps: success, states: [[], effectsOf(usual)], path: pathOf([looks, looks]) };
+  const oracle = new Oracle(new Map([['order', baseline]]), rulingsOf(''));
+  const found = [{ more: charge }, { more: refund }, { refund: undefined }].map(
+    (odd) => oracle.assess({ journey: 'order', steps: success, effects: effectsOf({ ...usual, ...odd }) }).finding,
+  );
+  expect(found.map((one) => [one?.harmed?.table, one?.harmed?.isRefund, one && mayBeRight(one)])).toEqual([
+    ['payments', undefined, false],
+    ['payments', true, false],
+    ['payments', expect.toBeOneOf([true, undefined]), false],
+  ]);
 });

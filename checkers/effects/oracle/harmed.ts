@@ -25,6 +25,10 @@ interface Candidate {
 
 const isNotification = (effect: Effect): boolean => effect.kind !== 'topic' && hasRole(effect, 'notice');
 
+/** Only its cells say so, and not its table. */
+const isRefundAmongCharges = (effect: Effect): boolean =>
+  hasRole(effect, 'refund') && !hasRole({ ...effect, cells: new Map() }, 'refund');
+
 export function harmedIn({ kind, violation }: Judgement, differences: Differences): Harmed | undefined {
   if (violation.wentOn) return undefined;
   const { stays } = violation;
@@ -58,6 +62,7 @@ export function harmedIn({ kind, violation }: Judgement, differences: Difference
     is,
     of: effect.kind === 'mail' || effect.kind === 'call' ? effect.kind : effect.kind === 'rows' ? 'row' : 'other',
     ...(isNotification(effect) && !effect.isUsed && { isNotification: true }),
+    ...(isRefundAmongCharges(effect) && { isRefund: true }),
     ...(left !== undefined && is === 'missing' && { left: left.effect.table }),
   };
 }

@@ -20,6 +20,8 @@ export interface Harmed {
   readonly of: 'row' | 'call' | 'mail' | 'other';
   /** It only tells of other work, as a mail does. */
   readonly isNotification?: true;
+  /** It is a refund, in a table that also has charges. */
+  readonly isRefund?: true;
   /** It is as without faults, but the rest of its work was undone or declared failed. */
   readonly stays?: true;
   /** The table of what the failed step has done without it. */
