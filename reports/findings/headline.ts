@@ -52,7 +52,9 @@ function nounOf(harmed: Harmed, email = 'an email'): string {
   const name = nameOfHarmed(harmed);
   if (harmed.of === 'mail') return email;
   if (harmed.of === 'call') return `a call of ${name}`;
-  return harmed.of === 'row' && harmed.column === undefined ? `a ${harmed.isRefund ? 'refund' : 'row'} in ${name}` : name;
+  return harmed.of === 'row' && harmed.column === undefined
+    ? `a ${harmed.isRefund ? 'refund' : 'row'} in ${name}`
+    : name;
 }
 
 function actionOf(harmed: Harmed, email: string): string {

@@ -39,7 +39,7 @@ export async function learnReads(context: LearningContext, runs: FaultFreeRuns):
   const steps = withoutPolls(plain[0].visit.steps);
   const ofSqlite = runs.hasLateWork ? [] : (context.instance.system.state.sqlite?.names() ?? []);
   const isUnproxied = (table: string): boolean => ofSqlite.some((store) => table.startsWith(`${store}/`));
-  const writing = writingReads(context.masks, paced, isUnproxied);
+  const writing = writingReads(context.masks, runs, isUnproxied);
   const writes = steps.flatMap((step, at) => (isRead(step.name) && !writing.has(withoutCodes(step.name)) ? [] : at));
   const customers = [warmUp, ...plain, ...paced].flatMap(({ visit }) =>
     visit.reads ? { visit, reads: visit.reads } : [],

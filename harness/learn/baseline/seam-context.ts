@@ -25,6 +25,9 @@ export function contextOf(
   };
 }
 
+export const hasSameName = (one: SeenSeam, other: SeenSeam): boolean =>
+  one.from === other.from && one.to === other.to && one.name === other.name;
+
 /**
  * A node that both serves and works may send a request of a job just while the customer polls. Another run shows that,
  * because there the two don't meet. `all`: the seams of its own run.
@@ -34,13 +37,13 @@ export function overlapsByChance(
   all: readonly SeenSeam[],
   runs: readonly (readonly SeenSeam[])[],
 ): boolean {
-  const isLike = (one: SeenSeam, other: SeenSeam): boolean =>
-    one.from === other.from && one.to === other.to && one.name === other.name;
   const meetIn = (run: readonly SeenSeam[], call: SeenSeam): boolean =>
-    run.some((one) => isLike(one, call) && seamsWhileServing(one, run).some((served) => isLike(served, seam)));
+    run.some(
+      (one) => hasSameName(one, call) && seamsWhileServing(one, run).some((served) => hasSameName(served, seam)),
+    );
   return all
     .filter((call) => seamsWhileServing(call, [seam]).length > 0)
-    .some((call) => runs.some((run) => run.some((one) => isLike(one, seam)) && !meetIn(run, call)));
+    .some((call) => runs.some((run) => run.some((one) => hasSameName(one, seam)) && !meetIn(run, call)));
 }
 
 /** Without its literals, which are those of a run without faults, and may be secret. */

@@ -19,20 +19,26 @@ import { clients } from '../../../nemesis/index.ts';
 import { isDurable, type SeenSeam } from '../../plan/index.ts';
 import type { Masks } from '../effects/index.ts';
 import { rowOf } from '../instance/index.ts';
-import type { CleanRun } from './clean-run.ts';
+import type { CleanRun, FaultFreeRuns } from './clean-run.ts';
 import { namesOf } from './read-effects.ts';
+import { hasSameName } from './seam-context.ts';
 
 /** By the name of the read, a table that it has written in every run. `isUnproxied`: its writes would be no seams. */
 export function writingReads(
   masks: Masks,
-  paced: readonly CleanRun[],
+  { plain, paced }: Pick<FaultFreeRuns, 'plain' | 'paced'>,
   isUnproxied: (table: string) => boolean,
 ): ReadonlyMap<string, string> {
-  const [first = [], ...others] = paced.map((run) => new Map(writesIn(masks, run, isUnproxied)));
+  const [first = [], ...others] = paced.map((run) => new Map(writesIn(masks, run, [...plain, ...paced], isUnproxied)));
   return new Map([...first].filter(([name]) => others.every((run) => run.has(name))));
 }
 
-function writesIn(masks: Masks, run: CleanRun, isUnproxied: (table: string) => boolean): [string, string][] {
+function writesIn(
+  masks: Masks,
+  run: CleanRun,
+  all: readonly CleanRun[],
+  isUnproxied: (table: string) => boolean,
+): [string, string][] {
   const states = [...run.earlier, run.changes].map((state) => masks.compared(state));
   const steps = withoutPolls(run.visit.steps).map(({ name }, at) => ({
     name: withoutCodes(name),
@@ -49,7 +55,10 @@ function writesIn(masks: Masks, run: CleanRun, isUnproxied: (table: string) => b
     .filter(({ name }) => isRead(name))
     .flatMap(({ name, changes }): [string, string][] => {
       const during = seamsDuring(name, run.seams);
-      const hasWritten = during.some(({ record }) => record !== undefined && isDurable(record));
+      const hasWritten = during.some(
+        (seam) =>
+          seam.record !== undefined && isDurable(seam.record) && all.every(({ seams }) => meetIn(seams, name, seam)),
+      );
       const suspects = suspectsIn(changes);
       const written = leavingOut(changes, (one) => suspects.includes(one) || masks.leavesOut(one) || namesTrace(one))
         .filter((change) => isRecord(change) && !isOfEveryRequest(change) && !fillsCache(change, during))
@@ -72,6 +81,11 @@ function changesOfStep(before: readonly Change[], after: readonly Change[]): rea
   return [...written, ...[...earlier.values()].map((change): Change => ({ ...change, is: 'removed' }))];
 }
 
+/** A worker's write falls into a poll only by chance, so in some run the two are apart. */
+const meetIn = (seams: readonly SeenSeam[], step: string, write: SeenSeam): boolean =>
+  !seams.some((one) => hasSameName(one, write)) || seamsDuring(step, seams).some((one) => hasSameName(one, write));
+
+/** Not while the harness holds the step, since the work of the one before goes on then. */
 function seamsDuring(step: string, seams: readonly SeenSeam[]): readonly SeenSeam[] {
   const sent = seams.flatMap(
     ({ from, name, record }) => (from === clients && withoutCodes(name) === step && record) || [],
@@ -80,7 +94,10 @@ function seamsDuring(step: string, seams: readonly SeenSeam[]): readonly SeenSea
     ({ from, record }) =>
       from !== clients &&
       record !== undefined &&
-      sent.some(({ receivedAt, endedAt }) => record.receivedAt >= receivedAt && record.receivedAt <= endedAt),
+      sent.some(
+        ({ receivedAt, forwardedAt = receivedAt, endedAt }) =>
+          record.receivedAt >= forwardedAt && record.receivedAt <= endedAt,
+      ),
   );
 }
 
