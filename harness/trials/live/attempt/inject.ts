@@ -31,7 +31,7 @@ export interface Injected {
   readonly wasHeldTooLong?: true;
   /** See `Observation`. */
   readonly deadLetters?: readonly string[];
-  /** The customer has stopped polling while every try still failed, so its command's failure says nothing. */
+  /** The customer has stopped polling while its fault still lasted, so its command's failure says nothing. */
   readonly hasOutlastedPolls?: true;
   /** The ids of its faults. */
   readonly faults?: readonly string[];

@@ -1,6 +1,23 @@
+import { isRead, type ToldStep } from '../../../../../core/evidence/steps.ts';
+import type { RunningSystem } from '../../../../learn/index.ts';
 import { type GivenUp, GivingUp } from '../giving-up.ts';
 import { visitUnderFailures } from '../inject.ts';
 import type { AttemptKind } from './kind.ts';
+
+/**
+ * Call it when the customer has ended. Has it stopped polling while a node that was killed is still starting? Its
+ * command's failure then shows only that the start is slow. `earlierEnds`: how many came before the attempt.
+ */
+export async function hasPolledInVain(
+  { ends, closedNodes }: Pick<RunningSystem, 'ends' | 'closedNodes'>,
+  earlierEnds: number,
+  steps: readonly ToldStep[],
+): Promise<boolean> {
+  const killed = ends.slice(earlierEnds).flatMap(({ node, how }) => (how === 'killed' ? node : []));
+  const [last, before] = steps.toReversed();
+  if (killed.length === 0 || last === undefined || !isRead(last.name) || before?.name !== last.name) return false;
+  return (await closedNodes?.())?.some((node) => killed.includes(node)) === true;
+}
 
 /** The usual attempt: failures are aimed at requests of the journey. A customer without faults has none. */
 export const aimed: AttemptKind = {
@@ -10,12 +27,14 @@ export const aimed: AttemptKind = {
     const [first] = trial?.planned ?? [];
     const givingUp = first?.kind.endsWithRetries && new GivingUp(context, attempt, held, first);
     const givenUp: GivenUp = {};
+    const earlierEnds = instance.system.ends.length;
     const injected = await visitUnderFailures(instance, learned, trial?.planned ?? [], retries, {
       outlast: givingUp && (async (...given) => void Object.assign(givenUp, await givingUp.outlast(...given))),
       age: ageing.ofNewRows,
       waitMs: hasMissedCompensation ? instance.system.settler.horizonMs : 0,
     });
-    return { ...injected, ...givenUp };
+    const isInVain = await hasPolledInVain(instance.system, earlierEnds, injected.visit.steps);
+    return { ...injected, ...givenUp, ...(isInVain && { hasOutlastedPolls: true }) };
   },
   isTriedAgain: true,
   armsFaults: true,

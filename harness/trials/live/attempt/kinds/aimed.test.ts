@@ -1,0 +1,15 @@
+import { expect, it } from 'vitest';
+import { hasPolledInVain } from './aimed.ts';
+
+const polls = ['POST /orders', 'GET /orders/:id', 'GET /orders/:id'];
+
+it.each([
+  ['it has polled while the killed node was starting', 'killed', ['payment'], polls, true],
+  ['the node is back', 'killed', [], polls, false],
+  ['the node has crashed by itself', 'crashed', ['payment'], polls, false],
+  ['it has only checked once', 'killed', ['payment'], polls.slice(0, 2), false],
+])('excuses a command only for the wait for a slow start: %s', async (_, how, closed, names, isExcused) => {
+  const system = { ends: [{ node: 'payment', how }], closedNodes: async () => closed };
+  const steps = names.map((name) => ({ name, outcome: 'ok', attempts: 1 }) as const);
+  expect(await hasPolledInVain(system as never, 0, steps)).toBe(isExcused);
+});
