@@ -45,6 +45,13 @@ describe.runIf(hasOwnNetworksAnd('psql', 'curl', 'git'))('a plan in parts', () =
     const merged = await run(directory, `report ${shards.map((one) => one.directory).join(' ')} --reporter json`);
     expect([whole, ...shards, merged].map(({ code }) => code)).toEqual([0, 0, 0, 0]);
     expect(merged.table).toEqual(whole.table);
+    const [one = 0, two = 0, all] = [...shards, merged].map(({ stdout }) => {
+      const { stats, checkers } = JSON.parse(stdout);
+      const ok = Object.values<{ ok: number }>(stats.ops).reduce((sum, counts) => sum + counts.ok, 0);
+      expect(checkers.stats.examined.ok).toBe(ok);
+      return ok;
+    });
+    expect(all).toBe(one + two);
     const half = await run(directory, `report ${shards[1]?.directory} --reporter json`);
     expect([half.code, half.stdout]).toEqual([2, expect.stringContaining('there is no run of shard 1/2')]);
   });

@@ -14,7 +14,6 @@ import type { LinkLoad } from './link-load.ts';
 import type { LogRecord, NodeOutput } from './logs.ts';
 import type { RecoveryEvidence } from './recovery.ts';
 import type { SignalSample } from './signals.ts';
-import type { PartHistory } from './timelines.ts';
 import type { TrafficRecord } from './traffic.ts';
 
 /** A phase of the run: clean windows give baselines, `faults` is where faults may be active. */
@@ -29,6 +28,14 @@ export interface RunControl {
   readonly bug: string;
   readonly traffic: readonly TrafficRecord[];
   readonly faults: readonly FaultRecord[];
+}
+
+/** What clients saw in a further lane or shard. Its operations have no keys and no values. */
+export interface PartHistory {
+  /** Such as `lane-2`, or `shard-2/lane-3`. */
+  readonly part: string;
+  readonly history: readonly Operation[];
+  readonly windows: readonly RunWindow[];
 }
 
 export interface EvidenceNode {
@@ -75,7 +82,7 @@ export interface RunEvidence {
   readonly effects?: EffectsEvidence;
   /** Absent unless the run had a plan of faults. */
   readonly coverage?: Coverage;
-  /** Absent unless further lanes or shards had customers. Only figures are read from it; see `timelinesOf`. */
+  /** Absent unless further lanes or shards had customers. Only figures are read from it. */
   readonly parts?: readonly PartHistory[];
   /** Absent without a load. */
   readonly linkLoad?: LinkLoad;

@@ -1,17 +1,8 @@
 /**
  * The lanes and shards of a run. Each has a clock of its own, so a figure of the whole is counted in each, and summed.
  */
-import type { Operation } from '../history/index.ts';
 import type { FaultRecord } from './faults.ts';
-import type { RunEvidence, RunWindow } from './run.ts';
-
-/** What clients saw in a further lane or shard. Its operations have no keys and no values. */
-export interface PartHistory {
-  /** Such as `lane-2`, or `shard-2/lane-3`. */
-  readonly part: string;
-  readonly history: readonly Operation[];
-  readonly windows: readonly RunWindow[];
-}
+import type { PartHistory, RunEvidence } from './run.ts';
 
 export interface Timeline extends Omit<PartHistory, 'part'> {
   /** Absent for the run itself. */

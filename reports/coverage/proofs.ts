@@ -59,7 +59,9 @@ const claims: readonly Claim[] = [
           ? 'No effect was lost or doubled'
           : 'No check of a journey failed';
       const faults = faultsOfWhole(evidence).filter(
-        ({ nemesis, proofs }) => hit.some((entry) => entry.nemesis === nemesis) && proofs.every(({ holds }) => holds),
+        ({ id, nemesis, proofs }) =>
+          hit.some((entry) => entry.nemesis === nemesis || entry.faults.includes(id)) &&
+          proofs.every(({ holds }) => holds),
       );
       return { state: 'held', summary: `${what} under ${countsByNemesis(faults)}${exceptAccepted(evidence.effects)}.` };
     },

@@ -5,7 +5,7 @@ import type { Coverage } from '../../../../core/evidence/coverage.ts';
 import { faultsOfWhole } from '../../../../core/evidence/coverage.ts';
 import type { EffectsEvidence } from '../../../../core/evidence/effects.ts';
 import type { FaultRecord } from '../../../../core/evidence/index.ts';
-import type { PartHistory } from '../../../../core/evidence/timelines.ts';
+import type { PartHistory } from '../../../../core/evidence/run.ts';
 import { type Operation, type RunVerdict, readHistory } from '../../../../core/history/index.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import type { PlannedFault, SchedulePlan } from '../../../../nemesis/index.ts';
