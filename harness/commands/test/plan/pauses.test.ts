@@ -15,8 +15,7 @@ const locked = [
 ];
 const unclaimed = [{ name: 'SELECT jobs', effect: 'none', isPoll: true }, pay];
 
-/** What becomes of the pauses of a worker with one node, and the names of the questions. */
-function planned(
+function plan(
   job: readonly Request[],
   { config = {}, ignored = '', leads = false, foreign = false, other = 'api' } = {},
 ) {
@@ -43,7 +42,13 @@ function planned(
   };
   const setting = { ...seen, context, run: { config: { isAll: true, ...config }, target: { project: {} } } };
   const fault = { id: 'pause-leader-1', nemesis: 'pause-leader', atMs: 0, options: {} };
-  const entries = new Pauses().stepsOf(fault, setting as unknown as Setting);
+  const pauses = new Pauses();
+  return { pauses, asked, entries: pauses.stepsOf(fault, setting as unknown as Setting) };
+}
+
+/** What becomes of the pauses of a worker with one node, and the names of the questions. */
+function planned(...given: Parameters<typeof plan>) {
+  const { entries, asked } = plan(...given);
   return [...new Set(entries.map((one) => ('state' in one ? one.state : `second ${one.trial?.secondNode}`))), ...asked];
 }
 
@@ -69,4 +74,22 @@ describe('the pauses of a worker with one node', () => {
     expect(planned(leased, { config, ignored: 'a second worker' })).toEqual(['does not apply']);
     expect(planned(leased, { config: { ...config, skip: ['pause-leader'] } })).toEqual(['left out']);
   });
+});
+
+it('waits for the lease of a locked row to run out, although ageing has shortened the takeovers before, and only once', () => {
+  const inTransaction = { effect: 'pending', transaction: '1' };
+  const job = [
+    leased[0],
+    { name: 'INSERT rewards', ...inTransaction },
+    { name: 'COMMIT', transaction: '1' },
+  ] as Request[];
+  const { pauses, entries } = plan(job);
+  const leases = { options: { instance: { system: { settler: { horizonMs: 25_000 } } } }, reaperPeriodMs: () => 5000 };
+  const pauseAt = (request: string) =>
+    pauses.of(entries.find(({ name }) => name?.endsWith(request))?.name ?? '', leases as never);
+  const made = (facts: object) => pauseAt('INSERT rewards')?.onMade({ pausedAt: 0, ...facts } as never);
+  made({ hadClaim: true, successor: { at: 5e9, how: 'took over' }, lease: { heldBy: 'store', endedBy: 'ageing' } });
+  const first = pauseAt('COMMIT')?.unseenLeaseMs;
+  made({ lease: { heldBy: 'unknown' } });
+  expect([first, pauseAt('COMMIT')?.unseenLeaseMs]).toEqual([130_000, 15_000]);
 });

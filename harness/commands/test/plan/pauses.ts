@@ -37,6 +37,9 @@ interface Made extends TakeoverFacts {
   readonly reaperPeriodMs: number;
 }
 
+/** A lease is usually several times as long as the work that it guards. */
+const horizonsOfLease = 10;
+
 export class Pauses {
   /** By the name of a trial. */
   readonly #planned = new Map<string, Omit<PlannedPause, 'horizonMs' | 'giveUpMs' | 'leases' | 'onMade'>>();
@@ -111,7 +114,10 @@ export class Pauses {
       ...pauseTimesOf(horizonMs, mayLock(point) ? leaseMsIn(this.#ofJob(point)) : undefined),
       leases,
       reaperMs: Math.min(reaperMs, reaperMsAfter(this.#ofJob(point))),
-      unseenLeaseMs: unseenLeaseMsAfter(this.#ofJob(point)) ?? unseenLeaseMs,
+      unseenLeaseMs: Math.max(
+        unseenLeaseMsAfter(this.#ofJob(point)) ?? unseenLeaseMs,
+        mayLock(point) ? lockedLeaseMsAfter(this.#ofJob(point), horizonMs) : 0,
+      ),
       onMade: (facts) =>
         this.#made.push({ ...facts, at: point, reaperPeriodMs: leases.reaperPeriodMs(facts.pausedAt) }),
     };
@@ -171,6 +177,16 @@ function unseenLeaseMsAfter(pauses: readonly Made[]): number | undefined {
   const leaseMs = leaseMsIn(pauses);
   if (leaseMs !== undefined) return 2 * leaseMs + usualMs;
   return pauses.some((one) => isRightAfterClaim(one) && one.successor === undefined) ? 0 : undefined;
+}
+
+/**
+ * Ageing has cut the earlier takeovers short, so they say nothing of the length of the lease. But it can't reach a row
+ * that the paused node has locked, whose lease must run out. If no reaper comes for such a row, one wait will do.
+ */
+function lockedLeaseMsAfter(pauses: readonly Made[], horizonMs: number): number {
+  const wasAged = pauses.some((one) => outlastedLease(one) && one.lease?.endedBy === 'ageing');
+  const hasWaited = pauses.some((one) => one.lease?.heldBy === 'unknown' && one.successor === undefined);
+  return wasAged && !hasWaited ? Math.min(defaults.timersMs, horizonsOfLease * horizonMs) : 0;
 }
 
 /** An earlier takeover may have come just before the reaper's turn, so its own time is no limit. */
