@@ -68,7 +68,7 @@ export function assessSecondTry(seen: Observation, second: SecondTry, first: Ass
   const maySettle = seen.unanswered === undefined && !hasPaid;
   const ofFirst = first.suspects.filter((name) => !wasNotReached(name, seen.effects, baseline.states.slice(second.at)));
   const ofBoth = { ...first, course, suspects: [...new Set([...ofFirst, ...suspects])] };
-  if (course.isComplete && maySettle) return { ...ofBoth, finding: undefined };
+  if (course.isComplete && maySettle) return { ...ofBoth, finding: undefined, completed: first.finding.id };
   // 4. It has made something that the first try had not, so the first ending is out of date.
   const excuses = first.finding.excuses ?? judgement?.excuses;
   const before = weigh({ ...seen, steps: baseline.steps }, standard).facts;

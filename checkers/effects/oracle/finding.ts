@@ -89,6 +89,8 @@ export interface Assessment {
   readonly oddReads?: readonly OddRead[];
   /** Of the second try, if there was one. */
   readonly course?: Course | undefined;
+  /** The id of the ending that the second try has put right. */
+  readonly completed?: string | undefined;
 }
 
 export function findingOf(

@@ -74,7 +74,10 @@ export function unexplainedIn(lane: Log, crowd: number, isKnown?: IsKnown): read
         (!harm.customer || name === harm.trial) &&
         (endings.length > 0 || suspects || (repaired.includes(name) && !(harm.customer && isAbsence(harm)))),
     );
-  return harms.filter((harm) => !isExplained(harm) && (wouldBeInvalid(harm.ending) || !isOfNotable(harm.ending)));
+  // A crowd has no second tries. But one has completed that very ending in a trial.
+  const completed = entriesOf(lane, 'observed').map((one) => one.completed);
+  const isHarmless = (harm: Ending): boolean => isOfNotable(harm) || completed.includes(harm.id);
+  return harms.filter((harm) => !isExplained(harm) && (wouldBeInvalid(harm.ending) || !isHarmless(harm.ending)));
 }
 
 /** The trials whose own attempts were put right by time, or by ageing. */

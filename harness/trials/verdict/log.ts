@@ -164,6 +164,8 @@ interface Kinds {
     readonly excuses?: readonly string[];
     /** Absent: it was expected. It has what the oracle was given, so `rejudge.ts` can judge it again. */
     readonly ending?: Ending;
+    /** See `Assessment`. */
+    readonly completed?: string;
     /** Of an ending in a crowd. */
     readonly example?: Harm['example'];
     /** No timer can put its ending right. */

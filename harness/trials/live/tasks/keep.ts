@@ -79,6 +79,7 @@ export async function recordEnding(
     retries,
     beganMs,
     suspects,
+    ...(outcome.completed && { completed: outcome.completed }),
     ...(outcome.excuses && { excuses: outcome.excuses }),
     ...(finding && { ending: { ...(await endingOf(lane, finding, attempt, outcome)), ...proof } }),
     ...(finding?.isFinal && { isFinal: true }),
