@@ -72,10 +72,10 @@ export class NodeContainer {
     return this.#enqueue(() => this.#end(() => killed));
   }
 
-  /** If `work` ends the process, that counts as the kill. */
+  /** If `work` ends the process, that counts as the kill, and `work` is not waited for any longer. */
   async killAfter(work: () => Promise<unknown>): Promise<void> {
     this.#ending = true;
-    await work();
+    await Promise.race([work(), this.#process?.exited]);
     await this.kill();
   }
 

@@ -91,14 +91,16 @@ export async function recordEnding(
 async function endingOf(lane: Lane, finding: JudgedEnding, attempt: TrialAttempt, outcome: Outcome): Promise<Ending> {
   const { trial, retries } = attempt;
   const foundAfterMs = lane.recorder.sight(finding, trial);
-  const { point, staleWrite } = outcome.takeover?.facts ?? {};
+  const { point, held, staleWrite } = outcome.takeover?.facts ?? {};
+  // The call has timed out during the pause, so its retry may come first.
+  const stale = point === 'call' ? staleWrite?.later?.find(({ name }) => name !== held?.name) : undefined;
   const ending = {
     ...judgementIn(finding),
     ...lane.repeat(trial),
     trial: trial.name,
     retries,
     foundAfterMs,
-    ...defined({ besides: outcome.besides, staleWrite: point === 'call' ? staleWrite?.later?.[0]?.name : undefined }),
+    ...defined({ besides: outcome.besides, staleWrite: stale?.name }),
     ...(isKnownOutage(lane, finding, trial.name) && confirmedByKnownFile),
   };
   // A story takes time to read, so only the first trial with an ending gets one.
