@@ -119,3 +119,21 @@ it("asks nothing if only the harness's second try of the customer's request caus
   const hasTriedAgain = entriesOf(log, 'attempted').some(({ seen }) => seen.secondTry !== undefined);
   expect([hasTriedAgain, questions, verdict]).toEqual([true, [], 'valid']);
 });
+
+it('asks nothing if only an idle poll of the same name comes after its caller has given up', async () => {
+  const serve = async () => ({ status: 200, effect: 'none' }) as const;
+  const poll = { from: 'api-1', to: 'db-1', protocol: 'postgres', name: 'INSERT invoices', shape: 'poll', serve };
+  const onSystem = ({ plane, send, clock, settler }: SimulatedSystem): void => {
+    const { background } = settler.activity;
+    const mayInclude = background.mayInclude.bind(background);
+    background.mayInclude = (request) => request.shape === poll.shape || mayInclude(request);
+    const stop = plane.onTraffic(async ({ faults, journeys = [] }) => {
+      if (faults.length === 0) return;
+      stop();
+      for (let round = 0; round < 100; round += 1) await clock.sleep(250).then(() => send({ ...poll, journeys }));
+    });
+  };
+  const shop = { effect: 'invoice', triesMax: 2, retryMs: 200 } as const;
+  const { questions, hits } = await givingUp(shop, { only: ['lost-requests api>db INSERT invoices'] }, onSystem);
+  expect([questions, hits[0]]).toEqual([[], 2]);
+});

@@ -263,8 +263,10 @@ export class GivingUp {
   }
 
   #isTry(record: TrafficRecord): boolean {
-    const { roleOf, names } = this.#context.instance;
-    const { from, to, name } = this.#seam;
+    const { roleOf, names, system } = this.#context.instance;
+    const { from, to, name, view } = this.#seam;
+    // An idle poll may have the same name, such as `SELECT orders`, and comes again whatever the caller does.
+    if (record.shape !== view?.shape && system.settler.activity.background.mayInclude(record)) return false;
     const isOnLink = roleOf(record.from) === from && roleOf(record.to) === to;
     return isOnLink && names.steady(requestName(record), record.ids) === name;
   }
