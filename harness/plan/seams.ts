@@ -32,6 +32,8 @@ export interface SeenSeam extends Seam {
   readonly isAfterAnswer?: true;
   /** Its node was serving a request that has nothing to do with it. See `overlapsByChance`. */
   readonly isBesideRequest?: true;
+  /** It is a job's, and came while the customer waited for a step that doesn't need it. See `meetsStepByChance`. */
+  readonly isBesideStep?: true;
   /** It is the customer's, and a provider takes money meanwhile. */
   readonly pays?: true;
   /** The project's files that its stack passes. Absent: no stack was seen. */

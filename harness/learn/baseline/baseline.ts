@@ -28,7 +28,7 @@ import { Lateness } from './lateness.ts';
 import type { LearnedReads } from './reads.ts';
 import { recoverFrom } from './recovery.ts';
 import type { Repeats } from './repeats.ts';
-import { overlapsByChance } from './seam-context.ts';
+import { meetsStepByChance, overlapsByChance } from './seam-context.ts';
 import { doubtTurns } from './turns.ts';
 import { toldIn, whyOdd } from './variation.ts';
 import type { Watched } from './watch.ts';
@@ -247,6 +247,7 @@ export function learnedFrom(
       .filter(isSteady)
       .map((seam): SeenSeam => (payments.includes(seamName(seam)) ? { ...seam, pays: true } : seam))
       .map((seam): SeenSeam => (overlapsByChance(seam, seams, ofRuns) ? { ...seam, isBesideRequest: true } : seam))
+      .map((seam): SeenSeam => (meetsStepByChance(seam, seams, ofRuns) ? { ...seam, isBesideStep: true } : seam))
       .map((seam) => withDoubt(afterAnswers.has(seamName(seam)) ? { ...seam, isAfterAnswer: true } : seam)),
     unsteady: seams.filter((seam) => !isSteady(seam)),
     ...(plain[0].ofDecline && { ofDecline: plain[0].ofDecline.map(seamName) }),

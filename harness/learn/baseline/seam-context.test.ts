@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
+import { actorsIn } from '../../plan/races/actors.ts';
 import type { SeenSeam } from '../../plan/seams.ts';
-import { contextOf, overlapsByChance } from './seam-context.ts';
+import { contextOf, meetsStepByChance, overlapsByChance } from './seam-context.ts';
 
 function seam(link: string, request: string, [atMs, respondedAt]: number[], more = {}, isPoll = false): SeenSeam {
   const [from, to] = link.split('>');
@@ -67,4 +68,23 @@ it.each([
   ['mysql', String.raw`UPDATE users SET a = "pin", b = 'p\'in', c = "pi`, 'UPDATE users SET a = ?, b = ?, c = ?'],
 ])('a statement of %s has no literals', (protocol, path, statement) =>
   expect(contextOf(seam('api>db', 'UPDATE users', [1, 2], { protocol, path }), [])).toEqual({ statement }),
+);
+
+it.each([
+  [1, ['INSERT orders']],
+  [13, ['INSERT orders', 'INSERT shipments']],
+])(
+  "leaves a job's write out of the races of a step unless the step always has it: at %i ms in another run",
+  (atMs, names) => {
+    const runWith = (shippedMs: number) => [
+      seam('worker>db', 'UPDATE jobs (poll)', [0, 0], {}, true),
+      seam('client>api', 'POST /orders', [10, 15]),
+      seam('api>db', 'INSERT orders', [11, 12]),
+      seam('worker>db', 'INSERT shipments', [shippedMs, shippedMs]),
+    ];
+    const own = runWith(13);
+    const seams = own.map((one) => ({ ...one, isBesideStep: meetsStepByChance(one, own, [own, runWith(atMs)]) }));
+    const actors = actorsIn({ seams, writingReads: [] } as never, (role) => Number(role !== 'client'));
+    expect(actors.find(({ is }) => is === 'step')?.trace.requests.map((one) => one.seam.name)).toEqual(names);
+  },
 );

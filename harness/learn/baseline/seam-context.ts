@@ -3,7 +3,7 @@ import { withoutCodes } from '../../../checkers/effects/index.ts';
 import type { Seam } from '../../../core/evidence/exploration.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { clients } from '../../../nemesis/index.ts';
-import { type SeenSeam, seamsWhileServing } from '../../plan/index.ts';
+import { bringsWork, type SeenSeam, seamsWhileServing } from '../../plan/index.ts';
 
 /** The proxies record no more of a statement. */
 const recordedLength = 200;
@@ -44,6 +44,31 @@ export function overlapsByChance(
   return all
     .filter((call) => seamsWhileServing(call, [seam]).length > 0)
     .some((call) => runs.some((run) => run.some((one) => hasSameName(one, seam)) && !meetIn(run, call)));
+}
+
+/**
+ * The job of an earlier step may still run, in any service, while the customer takes the next one. Another run shows
+ * that, because there this step has no such request.
+ */
+export function meetsStepByChance(
+  seam: SeenSeam,
+  all: readonly SeenSeam[],
+  runs: readonly (readonly SeenSeam[])[],
+): boolean {
+  const isDuring = ({ record: step }: SeenSeam, { record }: SeenSeam): boolean =>
+    step !== undefined &&
+    record !== undefined &&
+    step.receivedAt < record.receivedAt &&
+    record.receivedAt <= (step.respondedAt ?? step.endedAt);
+  const lacksIt = (run: readonly SeenSeam[], step: SeenSeam): boolean => {
+    const alike = run.filter((one) => hasSameName(one, seam));
+    const same = run.find(({ from, request }) => from === clients && request === step.request);
+    return same !== undefined && alike.length > 0 && !alike.some((one) => isDuring(same, one));
+  };
+  return (
+    all.some((one) => one.from === seam.from && bringsWork(one)) &&
+    all.some((step) => step.from === clients && isDuring(step, seam) && runs.some((run) => lacksIt(run, step)))
+  );
 }
 
 /** Without its literals, which are those of a run without faults, and may be secret. */

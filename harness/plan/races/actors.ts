@@ -58,10 +58,12 @@ export function actorsIn({ seams: all, writingReads }: Journey, nodesOf: NodeCou
     );
     const next = jobs.slice(jobs.indexOf(seam) + 1).find((one) => one.from === from);
     const ofWorker = inner.filter((one) => one.from === from);
+    // A race that holds such a request would wait for it in vain.
+    const own = is === 'step' ? inner.filter(({ isBesideStep }) => !isBesideStep) : inner;
     const trace =
       is === 'job'
         ? traceIn(ofWorker, start.endedAt, (next ? startOf(next) : (ofWorker.at(-1) ?? seam).record).endedAt)
-        : traceIn(inner, record.forwardedAt ?? record.receivedAt, record.respondedAt ?? record.endedAt);
+        : traceIn(own, record.forwardedAt ?? record.receivedAt, record.respondedAt ?? record.endedAt);
     const mayWrite = is === 'job' || traitsOf(seam, all)[0] !== 'read' || writingReads.includes(seam.name);
     return { is, seam, start, source, handOvers, trace, isWrite: mayWrite && trace.requests.some(changes) };
   });
