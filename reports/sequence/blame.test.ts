@@ -33,6 +33,7 @@ describe('the key of a double', () => {
   ])('%s', async (_, inner, isStable) => {
     const story = await storyOf([order(10, { status: 500 }), order(20), ...inner], 'bank.payments');
     expect(story.hasStableKeys === true).toBe(isStable);
+    expect(story.rows.some(({ text }) => text === 'POST /charges (key c86)')).toBe(!isStable);
   });
 });
 

@@ -4,30 +4,33 @@ import type { TakeoverFacts } from '../../core/evidence/takeover.ts';
 import { isStatement } from '../../core/evidence/traffic.ts';
 import { type Attempts, isHttp } from './repeats.ts';
 
+type Causes = ReadonlyMap<TrafficRecord, readonly TrafficRecord[]>;
+
 /** Did the receiver of `call` send this while it served that? */
 const serves = (call: TrafficRecord, { from, receivedAt }: TrafficRecord): boolean =>
   isHttp(call) && call.to === from && (call.forwardedAt ?? call.endedAt) <= receivedAt && receivedAt < call.endedAt;
 
 const isCall = (record: TrafficRecord): boolean => isHttp(record) && !/^(?:GET|HEAD)$/.test(record.method);
 
-/**
- * Was every try of the work that did the harm sent under one idempotency key? `writes`: those of the harmed table. A
- * customer may keep its key while the service behind makes a new one for each try, so the calls that caused those
- * writes decide. Only if there aren't two of them do the repeated calls.
- */
-export function haveStableKeys(
-  records: readonly TrafficRecord[],
-  writes: readonly TrafficRecord[],
-  repeated: readonly Attempts[],
-): boolean {
+/** The calls that have caused these writes, each with its own. */
+export function causesOf(records: readonly TrafficRecord[], writes: readonly TrafficRecord[]): Causes {
   const writesOf = (call: TrafficRecord): readonly TrafficRecord[] =>
     writes.filter((write) => write === call || (!isHttp(write) && write.effect !== 'pending' && serves(call, write)));
-  const causes = records.filter((one) => isCall(one) && writesOf(one).length > 0);
-  if (causes.length > 1)
-    return [...Map.groupBy(causes, ({ idempotencyKey }) => idempotencyKey)].some(([key, calls]) => {
+  const all = records.filter(isCall).map((call) => [call, writesOf(call)] as const);
+  return new Map(all.filter(([, own]) => own.length > 0));
+}
+
+/**
+ * Was every try of the work that did the harm sent under one idempotency key? A customer may keep its key while the
+ * service behind makes a new one for each try, so the calls that wrote the harmed table decide. Only if there aren't
+ * two of them do the repeated calls.
+ */
+export function haveStableKeys(causes: Causes, repeated: readonly Attempts[]): boolean {
+  if (causes.size > 1)
+    return [...Map.groupBy(causes, ([call]) => call.idempotencyKey)].some(
       // Of two tries that overlap, only one may have written.
-      return key !== undefined && calls.length > 1 && new Set(calls.flatMap(writesOf)).size > 1;
-    });
+      ([key, calls]) => key !== undefined && calls.length > 1 && new Set(calls.flatMap(([, own]) => own)).size > 1,
+    );
   const calls = repeated.filter(([first]) => isCall(first));
   const keepsKey = ([{ idempotencyKey: key }, ...later]: Attempts): boolean =>
     key !== undefined && later.every(({ idempotencyKey }) => idempotencyKey === key);

@@ -6,7 +6,7 @@ import type { StandInCall } from '../../core/evidence/stand-ins.ts';
 import { pausesIn, takeoverInWords } from '../../core/evidence/takeover.ts';
 import { defined } from '../../core/util/defined.ts';
 import { shortenIds } from '../text/format.ts';
-import { haveStableKeys, staleWritesIn } from './blame.ts';
+import { causesOf, haveStableKeys, staleWritesIn } from './blame.ts';
 import { hasFailed, isHit, nameOf } from './fate.ts';
 import { fold } from './fold.ts';
 import { writesHarmed } from './jobs.ts';
@@ -51,6 +51,8 @@ export async function readStory(sources: StorySources, subject: Subject): Promis
     pause?.successor?.how === 'took over'
       ? staleWritesIn(records, pause, (call) => callOf.get(call)?.isEffect)
       : undefined;
+  const ofHarm = records.filter((record) => writesHarmed(record, subject) && callOf.get(record)?.isEffect !== false);
+  const causes = causesOf(records, ofHarm);
   const shownRepeats = repeated.filter((attempts) => !attempts.some((one) => stale?.harmless.includes(one)));
   for (const record of records) {
     const attempts = shownRepeats.find((one) => one.includes(record));
@@ -59,6 +61,7 @@ export async function readStory(sources: StorySources, subject: Subject): Promis
       call: callOf.get(record),
       matters: matters(record) || crucial.has(record),
       isStale: record === stale?.first,
+      showsKey: causes.size > 1 && causes.has(record) && attempts === undefined && record.from !== 'client',
       isByTime: byTime.has(record),
       isByResponse: subject.underLoad !== undefined && record.returned !== undefined,
     };
@@ -84,13 +87,12 @@ export async function readStory(sources: StorySources, subject: Subject): Promis
   }
   const isSequel = stale?.first !== undefined && stale.first.receivedAt !== pause?.staleWrite.request?.at;
   const sequel = stale?.first && isSequel ? ` Then its ${nameOf(stale.first)} was applied.` : '';
-  const ofHarm = records.filter((record) => writesHarmed(record, subject) && callOf.get(record)?.isEffect !== false);
   const story = {
     title: subject.title,
     ...defined({
       gist: pause ? `${takeoverInWords(pause)}.${sequel}` : gistOf(records, repeated, matters, roleOf, blamed[0]),
     }),
-    ...(haveStableKeys(records, ofHarm, repeated) && { hasStableKeys: true as const }),
+    ...(haveStableKeys(causes, repeated) && { hasStableKeys: true as const }),
     rows: fold(rows.sort((a, b) => a.at - b.at)),
     logLines,
     omitted: omitted + logs.omitted,

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { lost, request } from '../test-support/checkout.ts';
-import { findRepeats } from './repeats.ts';
+import { findRepeats, repeatText } from './repeats.ts';
 
 const step = (atMs: number, name: string, more = {}) =>
   request(atMs, 'client->api', name, { endedAt: (atMs + 9) * 1e6, ...more });
@@ -23,4 +23,9 @@ it('takes the redelivery of a webhook for its retry, and not the next event', ()
     request(atMs, 'pay.example->api', 'POST /webhook', { requestDigest, ...more });
   const repeats = findRepeats([event(1, 'a', lost), event(2, 'b'), event(3, 'a')], String);
   expect(repeats.map((attempts) => attempts.map(({ id }) => id))).toEqual([[1, 3]]);
+});
+
+it("takes the harness's copy of a call between services for no try of the customer", () => {
+  const copy = request(2, 'api->bank', 'POST /charges', { faults: ['retried', 'copy'] });
+  expect(repeatText(copy, copy, 2)).toContain('by the harness');
 });

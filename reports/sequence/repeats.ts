@@ -106,7 +106,10 @@ const times = (count: number): string => (count === 2 ? 'twice' : `${count} time
 
 /** `sent twice, with another idempotency key`, for the last of these attempts. */
 export function repeatText(first: TrafficRecord, last: TrafficRecord, count: number): string {
-  if (last.faults.includes(retryLabel)) return 'tried again by the customer';
+  if (last.faults.includes(retryLabel))
+    return last.from === 'client'
+      ? 'tried again by the customer'
+      : "sent once more by the harness, in its caller's name";
   if (isCopy(last)) return `delivered ${times(count)}, by a fault`;
   if (last.purpose === 'delivery') return `delivered ${times(count)}`;
   const hasOtherBody =

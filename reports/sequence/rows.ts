@@ -7,7 +7,7 @@ import { pausesIn } from '../../core/evidence/takeover.ts';
 import { NEMESIS, type Operation, type Process } from '../../core/history/index.ts';
 import { defined } from '../../core/util/defined.ts';
 import { faultName } from '../story/index.ts';
-import { clip } from '../text/format.ts';
+import { clip, shortenIds } from '../text/format.ts';
 import { fateOfResponse, faultOf, hasFailed, isHit, lostResponse, nameOf, neverArrived, outcomeOf } from './fate.ts';
 import { type Attempts, isToReplica, type RoleOf, repeatText } from './repeats.ts';
 import { isAloneAt } from './search.ts';
@@ -22,6 +22,8 @@ export interface RequestContext {
   readonly matters: boolean;
   /** It is the first write of a woken node that may have changed something. */
   readonly isStale: boolean;
+  /** It is one of several calls that wrote the harmed table, and no repeat, so only its key tells it from them. */
+  readonly showsKey: boolean;
   readonly isByTime: boolean;
   /** Only its response names the customer, as with a worker's claim. */
   readonly isByResponse: boolean;
@@ -29,23 +31,28 @@ export interface RequestContext {
 
 export function requestRows(
   record: TrafficRecord,
-  { attempts, call, matters, isStale, isByTime, isByResponse }: RequestContext,
+  { attempts, call, matters, isStale, showsKey, isByTime, isByResponse }: RequestContext,
   roleOf: RoleOf,
 ): readonly StoryRow[] {
   const [caller, callee] = [roleOf(record.from), roleOf(record.to)];
   const back = { from: callee, to: caller };
   const isDelivery = record.purpose === 'delivery';
   const count = (attempts?.indexOf(record) ?? 0) + 1;
+  const key = showsKey ? record.idempotencyKey : undefined;
   const repeat = attempts === undefined || count === 1 ? undefined : repeatText(attempts[0], record, count);
   const request: StoryRow = {
     kind: 'request',
     // A long poll begins before the message that it fetches is published.
     at: isDelivery ? (record.respondedAt ?? record.receivedAt) : record.receivedAt,
     ...(isDelivery ? back : { from: caller, to: callee }),
-    text: `${nameOf(record)}${isByTime ? ' (matched by time)' : ''}`,
+    text: `${nameOf(record)}${key === undefined ? '' : ` (key ${shortenIds(key)})`}${isByTime ? ' (matched by time)' : ''}`,
     isLost: neverArrived(record),
     weight:
-      isHit(record) || matters || isStale ? weights.pinned : attempts === undefined ? weightOf(record) : weights.step,
+      isHit(record) || matters || isStale || key !== undefined
+        ? weights.pinned
+        : attempts === undefined
+          ? weightOf(record)
+          : weights.step,
     ...defined({
       outcome:
         call === undefined
