@@ -11,13 +11,13 @@ export const isFolder = (file: string): boolean => existsSync(file) && statSync(
 /** Maven and Gradle leave other jars beside the one that runs. */
 export const isSideJar = (name: string): boolean => /^original-|-(?:plain|sources|javadoc|tests)\.jar$/.test(name);
 
-/** The latest that puts this very file there. */
+/** The latest that puts this very file there. A bare `*` says nothing about which files there are. */
 export const copyOf = (inside: string, { copies }: Stage): Copy | undefined =>
-  copies.findLast(({ source, target }) =>
-    target.endsWith('/')
-      ? isWithin(inside, target) && matches(path.posix.basename(source), path.posix.relative(target, inside))
-      : inside === target,
-  );
+  copies.findLast(({ source, target }) => {
+    if (!target.endsWith('/')) return inside === target;
+    const name = path.posix.basename(source);
+    return /\w/.test(name) && isWithin(inside, target) && matches(name, path.posix.relative(target, inside));
+  });
 
 /** Where a path of the stage may come from, by the latest `COPY` first. */
 export function sourcesOf(inside: string, { copies }: Stage, context: string): readonly string[] {

@@ -54,6 +54,7 @@ describe('the command of a Dockerfile', () => {
     ['FROM node | WORKDIR /app | COPY package*.json ./ | COPY api/ ./ | CMD node server.js', '~: node ~/api/server.js'],
     [`${app} | COPY --chmod=755 docker/*.sh /usr/local/bin/ | CMD ["entry.sh", "api"]`, '~: ~/docker/entry.sh api'],
     [`${app} | ENV PATH=/app/tools:$PATH | CMD ["tool"]`, '~: ~/tools/tool'],
+    ['FROM node | WORKDIR /app | COPY * ./ | CMD node main.js 0.0.0.0', '~: node main.js 0.0.0.0'],
     [`${app} | CMD ["node"] | FROM node`, undefined],
   ])('runs with the files of this machine: %s', (dockerfile, start) => {
     expect(startOf(dockerfile)).toBe(start);
