@@ -1,10 +1,9 @@
 /** The third step of an attempt: wait until the system is quiet, look at the stores, and do what `nextStep` says. */
 
 import { isOpen, keptLocksIn, mayTryAgain, sweepOf, tablesOf } from '../../../../checkers/effects/index.ts';
-import { breaksPromise } from '../../../../core/evidence/exploration.ts';
 import type { Busy } from '../../../../core/evidence/steps.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
-import { hasUnreadQueue, mayBeSideEffect } from '../../../learn/index.ts';
+import { hasUnreadQueue } from '../../../learn/index.ts';
 import { type HorizonWait, noteAfterMs, type Waited } from '../../../runs/index.ts';
 import type { Ageing } from './ageing.ts';
 import { allowingForCopy } from './failed-copy.ts';
@@ -228,10 +227,7 @@ export class Settling {
     // A second try may still settle it, and so may a job that waits, or a message that a broker holds.
     const maySettle = mayTryAgain(seen, state) || waitingJobsIn(this.#context, this.#attempt, state.changes).length > 0;
     const isCalm = calmMs > Math.max(noteAfterMs, learned.pauseMs);
-    // A control may yet show that any restart or takeover changes such a row, as it does that of a lease.
-    const mayBeNoise =
-      finding && !breaksPromise(finding) && state.changes.some((one) => mayBeSideEffect(this.#context, one));
-    if (finding && trial && !isUnjudged && !maySettle && !mayBeNoise && isCalm && !(await this.#held.isAnyInBrokers()))
+    if (finding && trial && !isUnjudged && !maySettle && isCalm && !(await this.#held.isAnyInBrokers()))
       recorder.sight(finding, trial, true);
     await recorder.timesheet.during('horizon', () => wait.pause());
     instance.system.signal.throwIfAborted();
