@@ -23,10 +23,10 @@ const endings = fc.record({
   order: fc.shuffledSubarray([...laws], { minLength: laws.length }),
 });
 
-it('gives the same verdict in whatever order the laws and their ways are asked', () => {
+it('gives the same verdict in whatever order the laws and their ways are asked', async () => {
   const standard = { baseline, rulings: rulingsOf(''), written: [] };
   const verdicts = new Set<string>();
-  fc.assert(
+  await fc.assert(
     fc.property(endings, ({ steps, kept, more, died, order }) => {
       const effects = effectsOf({ ...Object.fromEntries(kept), ...more } as never);
       const { facts } = weigh({ journey: 'order', steps, effects, died }, standard);
