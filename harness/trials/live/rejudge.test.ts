@@ -20,6 +20,9 @@ it('obeys a new `reject` for a trial that only its second try has put right', as
   const judged = rejudge(log, rulings, 'accepted.yaml');
   expect(await exploredIn(judged)).toMatchObject({ verdict: 'unknown', endings: [{ ruling: { is: 'rejected' } }] });
   expect(heldIn(judged)).toEqual([]);
+  // The same ending in a crowd is known by that id.
+  const [ending] = (await exploredIn(judged)).endings;
+  expect(log).toContainEqual(expect.objectContaining({ is: 'observed', completed: ending?.id }));
 });
 
 it('stores the role of each table, and those of a new accept file once it is judged again', async () => {

@@ -183,7 +183,7 @@ async function settled(retry: Retry, sent: Omit<SecondTry, 'effects'>): Promise<
 function judged({ context, first }: Retry, outcome: Outcome, secondTry: SecondTry, broken?: Breakage): Outcome {
   const { oracle, instance } = context;
   const seen = { ...first.seen, ...broken, secondTry };
-  const { finding, course, suspects } = oracle.assess(seen);
+  const { finding, course, completed, suspects } = oracle.assess(seen);
   const isNews = finding !== undefined && finding.id !== first.finding?.id;
   const alone = first.subject.alone && { ...first.subject.alone, to: instance.system.clock.now() };
   return {
@@ -191,6 +191,7 @@ function judged({ context, first }: Retry, outcome: Outcome, secondTry: SecondTr
     seen,
     finding,
     course,
+    completed,
     findingInStores: finding && first.findingInStores,
     suspects: [...new Set([...first.lateSuspects, ...suspects])],
     subject: isNews && alone ? { ...first.subject, alone } : first.subject,
