@@ -48,7 +48,9 @@ const adviceIn = ({ questions, findings }: Replayed): readonly string[] => [
 ];
 
 it.each(buggy)('$name keeps its bugs when every proposed `ignore` is followed', async ({ accepted, real, rejudge }) => {
-  const realIn = ({ findings }: Replayed) => real.filter((id) => findings.some((one) => one.id === id));
+  // An id may change with the tables that are compared.
+  const harmsIn = (findings: Replayed['findings']) =>
+    findings.flatMap(({ endings }) => endings.slice(0, 1).map(({ kind, trial }) => `${kind} at ${trial}`));
   const file = parse(accepted) ?? {};
   const ignore: Record<string, string> = { ...file.ignore };
   const newKeysIn = (judged: Replayed) =>
@@ -65,5 +67,6 @@ it.each(buggy)('$name keeps its bugs when every proposed `ignore` is followed', 
   expect(last.verdict, followed).not.toBe('valid');
   // A doubt or another bug may keep the verdict from being valid, although the advice has hidden a bug.
   if (first.verdict === 'invalid') expect(last.verdict, followed).toBe('invalid');
-  expect(realIn(last), followed).toEqual(realIn(first));
+  const bugs = harmsIn(first.findings.filter(({ id }) => real.includes(id)));
+  expect(harmsIn(last.findings), followed).toEqual(expect.arrayContaining(bugs));
 });

@@ -8,8 +8,9 @@ import { withFittingNemeses } from './fitting.ts';
 
 it('every run of the score injects at least one fault, except with the nemesis none', async () => {
   const catalogue = await loadCatalogue(registry);
+  const fitting = withFittingNemeses(catalogue, registry);
   const plan = planScore({
-    catalogue: withFittingNemeses(catalogue, registry),
+    catalogue: fitting,
     names: [],
     seeds: [1],
     withBugs: true,
@@ -18,7 +19,7 @@ it('every run of the score injects at least one fault, except with the nemesis n
   const prepared = await Promise.all(plan.map(({ flags }) => prepare(resolveForTest({ catalogue, flags }), registry)));
   const withoutFault = plan.filter((_, at) => prepared[at]?.plan.faults.length === 0);
   expect(new Set(withoutFault.map(({ flags }) => flags['nemesis']))).toEqual(new Set(['none']));
-  expect(plan.length).toBeGreaterThan(catalogue.bugs.length + catalogue.nemeses.length);
+  expect(plan.length).toBeGreaterThan(fitting.bugs.length + fitting.nemeses.length);
 });
 
 it.each([
