@@ -16,6 +16,6 @@ describe.runIf(hasOwnNetworksAnd('psql'))('a periodic job that meets an error of
 
   it('is valid once it catches that error', async () => {
     const { code, stdout } = await (await projectOf('periodic-job')).test({ ...flags, options: { FIX: 'on' } });
-    expect([code, stdout]).toEqual([0, expect.stringContaining('1 of 1 fault')]);
+    expect([code, stdout]).toEqual([0, expect.stringContaining('1 of 1 trial')]);
   });
 });
