@@ -21,6 +21,8 @@ const roundMs = 1000;
 const runsMax = 20;
 /** The first run of a job also waits for its process to start. */
 const lateness = 1.5;
+/** These return nothing either, and a single fault can cause a ROLLBACK. */
+const onlyFrames = /^(?:BEGIN|START|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|SET)\b/;
 
 export class RarePolls {
   readonly #system: RunningSystem;
@@ -29,8 +31,8 @@ export class RarePolls {
   constructor(system: RunningSystem) {
     this.#system = system;
     system.plane.onTraffic((record) => {
-      const { from: node, journeys, purpose, receivedAt, isEmpty = false } = record;
-      if (journeys !== undefined || node === clients || purpose !== 'work') return;
+      const { from: node, name = '', journeys, purpose, receivedAt, isEmpty = false } = record;
+      if (journeys !== undefined || node === clients || purpose !== 'work' || onlyFrames.test(name)) return;
       const signature = system.settler.activity.background.signatureOf(record);
       const poll = this.#polls.get(`${node} ${signature}`) ?? { node, signature, runs: [], wasEmpty: false };
       this.#polls.set(`${node} ${signature}`, poll);
