@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process';
 import { lowerPriority } from '../../drivers/index.ts';
 import { logMebibytesMax, Output } from './output.ts';
+import { LatePoller } from './polls.ts';
 
 export interface Execution {
   /** The file that gets its output when it has ended. */
@@ -12,6 +13,8 @@ export interface Execution {
   readonly elapsedMs?: () => number;
   /** It goes on beyond its deadline for now. `elapsedMs`: see above. */
   readonly isSpared?: (elapsedMs: number) => boolean;
+  /** From then on it is late, and polls more slowly among many others, as long as it `isSpared`. */
+  readonly lateFromMs?: number;
   /** It has nothing more to do, and is asked to end. */
   readonly mayBeEnded?: () => boolean;
   readonly variables?: Readonly<Record<string, string>>;
@@ -30,17 +33,23 @@ export interface Executed {
 const pollMs = 100;
 /** For a browser to remove its profile. */
 const graceMs = 1500;
-/**
- * Customers that wait poll, and a script starts several programs for each poll. Dozens of them would starve the system
- * for which they wait, so each has a lower priority than the one before it, down to this niceness.
- */
-const nicenessMax = 15;
+/** Dozens of customers would starve the harness, so each has a lower priority than the one before, down to a node's. */
+const nicenessMax = 5;
 let running = 0;
 
 /** Nothing of its process group is left when this resolves. */
 export function execute(
   [program = '', ...args]: readonly string[],
-  { log, signal, deadlineMs, elapsedMs, isSpared, mayBeEnded, variables }: Execution,
+  {
+    log,
+    signal,
+    deadlineMs,
+    elapsedMs,
+    isSpared,
+    lateFromMs = Number.POSITIVE_INFINITY,
+    mayBeEnded,
+    variables,
+  }: Execution,
 ): Promise<Executed> {
   const output = new Output(log);
   const env = { ...process.env, ...variables };
@@ -59,11 +68,14 @@ export function execute(
   let askedAt: number | undefined;
   let isOverdue = false;
   let limitMs = deadlineMs;
+  const poller = child.pid === undefined ? undefined : new LatePoller(child.pid);
   const timer = setInterval(() => {
     const now = performance.now();
     const ms = elapsedMs?.() ?? now - beganAt;
     if (ms >= limitMs && isSpared?.(ms) === true) limitMs = 1000 * (Math.floor(ms / 1000) + 1);
     isOverdue = ms >= limitMs;
+    if (ms >= lateFromMs && isSpared?.(ms) === true) poller?.slowDown(now);
+    else poller?.end();
     if (isOverdue || output.isTooLong || now - (askedAt ?? now) > graceMs) kill();
     else if (askedAt === undefined && mayBeEnded?.() === true) {
       askedAt = now;
@@ -87,6 +99,7 @@ export function execute(
     });
   }).finally(() => {
     running -= 1;
+    poller?.end();
     clearInterval(timer);
     signal.removeEventListener('abort', kill);
     kill();

@@ -65,6 +65,7 @@ export async function arrive(
   const executed = await launch(place, command, {
     signal,
     deadlineMs: pace.deadlineMs,
+    lateFromMs: pace.lateFromMs,
     variables: withTimeOuts(pace.neededMs, 0),
   });
   stage.activity.markChanged();

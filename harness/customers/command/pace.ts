@@ -47,6 +47,10 @@ export class Pace {
     return 1.25 * (this.#usual?.ms ?? 0) + forFailuresMs;
   }
 
+  get lateFromMs(): number {
+    return 1.5 * (this.#usual?.ms ?? Number.POSITIVE_INFINITY);
+  }
+
   /** What doesn't count towards a learned deadline, since a server may have compiled meanwhile. */
   excusedMs({ awaitedMs }: Pick<Watch, 'awaitedMs'>, compileMs = 0): number {
     return this.#statedMs === undefined ? Math.min(awaitedMs, compileMs) : 0;

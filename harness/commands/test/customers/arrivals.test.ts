@@ -21,3 +21,18 @@ it('gives each storm 30 customers, however slowly those of the one before have d
   for (let made = 0; made < 2; made += 1) await arrivals.withSurge({} as never, 8000, storm);
   expect(counts).toEqual([31, 31]);
 });
+
+it.each([
+  ['cheap customers', { capacity: 40 }, true, 2.5],
+  ['costly ones', { capacity: 8 }, true, 0.8],
+  ['very costly ones', { capacity: 2 }, true, 0.5],
+  ['a slow system', { capacity: 2, ratePerSecond: 0.2 }, true, 0.2],
+  ['costly ones without other trials', { capacity: 8 }, false, 2.5],
+])('leaves the cores to the other trials of a whole plan: %s', (_, rehearsed, isAll, rate) => {
+  const plan = { faults: [{ nemesis: 'retry-storm' }] };
+  const registry = { nemeses: [{ name: 'retry-storm', needs: { steadyLoad: true } }] };
+  const run = { config: { isAll }, plan, registry, target: {}, seen: { cpu: [] }, observer: { note: () => undefined } };
+  const arrivals = new Arrivals({ run, deployment: { nodes: [] } } as never, []);
+  arrivals.chooseRate({ ratePerSecond: 3, size: 6, writes: undefined, ...rehearsed });
+  expect(arrivals.rate).toBe(rate);
+});

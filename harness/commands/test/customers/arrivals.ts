@@ -12,6 +12,19 @@ import { stormSizeFor } from './storm-size.ts';
 
 /** Between the storms. Several lanes can carry such a load at once. */
 const stormRateMax = 2.5;
+/**
+ * The rehearsal had the machine to itself, and a storm has not. A load that the cores can't carry beside the other
+ * lanes would keep the backlog from draining. Below the least rate, it takes long to see a recovery.
+ */
+const besideTrials = { shareOfCapacity: 0.1, rateLeast: 0.5 };
+
+/** As far as a copy's own speed decides. */
+export const stormRateOf = ({ ratePerSecond }: Rehearsal): number => Math.min(ratePerSecond, stormRateMax);
+
+function affordableRateOf(rehearsal: Rehearsal): number {
+  const affordable = Math.max(besideTrials.rateLeast, besideTrials.shareOfCapacity * (rehearsal.capacity ?? 0));
+  return Math.min(stormRateOf(rehearsal), Number(affordable.toPrecision(2)));
+}
 
 export class Arrivals {
   readonly #run: Run;
@@ -49,10 +62,12 @@ export class Arrivals {
    * Returns how long customers must come so that a storm can be compared with their usual load. `ofFirstLane`: the rate
    * that all lanes must have.
    */
-  chooseRate({ ratePerSecond: comfortable, capacity = 0, obstacle }: Rehearsal, ofFirstLane?: number): number {
+  chooseRate(rehearsal: Rehearsal, ofFirstLane?: number): number {
+    const { ratePerSecond: comfortable, capacity = 0, obstacle } = rehearsal;
     const { config, seen, observer } = this.#run;
+    const withStorms = config.isAll ? affordableRateOf(rehearsal) : stormRateOf(rehearsal);
     const hasStorms = needsSteadyLoad(this.#run) && obstacle === undefined;
-    const rate = config.rate ?? ofFirstLane ?? (hasStorms ? Math.min(comfortable, stormRateMax) : comfortable);
+    const rate = config.rate ?? ofFirstLane ?? (hasStorms ? withStorms : comfortable);
     // A lane without a steady load never comes here, and needs no such samples.
     if (needsSteadyLoad(this.#run)) watchCpu(this.#copy);
     this.#capacity = capacity;

@@ -16,6 +16,7 @@ import type { Step } from '../coverage/index.ts';
 import { isAmplified, type JudgedStorm, judgeStorm, needsMoreLoad, type Violation } from '../findings/index.ts';
 import type { Injected } from '../inject/index.ts';
 import { type Share, stormLanesFor } from '../parts/index.ts';
+import { stormRateOf } from './arrivals.ts';
 import type { Copies } from './copies.ts';
 
 /** With how long its load took. */
@@ -59,16 +60,17 @@ export class Storms {
     const storms = 2 * new Set(calls.map(({ to }) => to)).size;
     const areStorms = this.#run.plan.faults.map(({ nemesis }) => nemesis === storm.nemesis);
     const setting = {
-      rate,
+      // A rate that was lowered to spare the cores must not pass for a light load.
+      rate: this.#run.config.rate ?? Math.max(rate, stormRateOf(rehearsal)),
       comfortableRate,
       capacity,
       cores: availableParallelism(),
       storms,
       hasOtherTrials: areStorms.includes(false),
     };
-    const decided = obstacle === undefined && areStorms.includes(true) ? stormLanesFor(setting) : { rate, lanes: [1] };
-    this.#share.postStormLanes({ ...decided, rehearsal });
-    return decided.lanes;
+    const { lanes } = obstacle === undefined && areStorms.includes(true) ? stormLanesFor(setting) : { lanes: [1] };
+    this.#share.postStormLanes({ rate, lanes, rehearsal });
+    return lanes;
   }
 
   /** What the checker has said of it. */
