@@ -48,7 +48,7 @@ export interface Services {
    * Throws an `InfrastructureError` if the processes would be another system.
    */
   checkAsProcesses(): readonly string[];
-  /** Notes on processes that would run an older build than the sources have. */
+  /** Of processes that would run an older build than the sources have. Such a run can't be valid. */
   outdatedBuilds?(): readonly string[];
   /** What keeps services from running as processes here. `undefined`: the target is written for processes. */
   reasonsForContainers?(): readonly string[] | undefined;

@@ -1,7 +1,7 @@
 /** What has become of the write that a node was about to make when it was paused, and of the rest of its job. */
 
 import type { StaleFate } from '../../core/evidence/takeover.ts';
-import { isRefusal, isStatement } from '../../core/evidence/traffic.ts';
+import { isRefusal, isStatement, type TrafficRecord } from '../../core/evidence/traffic.ts';
 import { customersInHand, type Scene } from './successor.ts';
 import { bringsWork, does, endsTransaction, hasEffect, type Sent, transactionOf, withItsTransaction } from './watch.ts';
 
@@ -49,8 +49,9 @@ export function fateOf(held: Sent, sent: readonly Sent[], hasChanged?: boolean):
   // The server has ended the session meanwhile, as for an idle transaction.
   if (held.record?.outcome === 'callee-closed' && held.record.forwardedAt === undefined)
     return { fate: 'shut out', by: held };
-  const refused = rest.find(({ record }) => record !== undefined && isRefusal(record));
-  if (refused !== undefined) return { fate: 'refused', by: refused };
+  const refused = rest.find(({ record }) => record !== undefined && isRefusal(record) && !mayHaveWorked(record));
+  // After a savepoint, a transaction outlives an error.
+  if (refused !== undefined && end?.record?.effect !== 'applied') return { fate: 'refused', by: refused };
   if (end?.record === undefined) return undefined;
   const writes = rest.filter((one) => does(one, 'write'));
   const [first = does(held, 'commit') ? held : undefined] = writes;
@@ -69,6 +70,10 @@ export function fateOf(held: Sent, sent: readonly Sent[], hasChanged?: boolean):
   // Otherwise the store has declined to commit, as Redis does after WATCH.
   return { fate: /^(?:ROLLBACK|DISCARD|abort)/i.test(end.record.name ?? '') ? 'rolled back' : 'refused', by: first };
 }
+
+/** A service may fail after its commit, and a gateway may answer for it. */
+const mayHaveWorked = ({ protocol = '', status = 0, effect }: TrafficRecord): boolean =>
+  protocol.startsWith('http') && status >= 500 && effect !== 'none';
 
 /** A sender that has timed out, or closed its channel, never hears what became of its request. */
 const wasAnswered = ({ record }: Sent): boolean => record?.outcome === 'completed' && (record.status ?? 0) < 400;

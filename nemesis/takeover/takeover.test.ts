@@ -157,7 +157,8 @@ describe('a pause at background work', () => {
 
   it.each<[TakeoverFacts['staleWrite']['fate'], Partial<FakeCall>]>([
     ['applied', {}],
-    ['refused', { status: 409 }],
+    ['refused', { status: 409, effect: 'none' }],
+    ['unknown', { ...{ protocol: 'http1' }, status: 500, effect: 'unknown' }],
     ['unknown', { status: 499, effect: 'unknown' }],
     ['unknown', { status: 499, effect: 'none' }],
     ['matched no row', { effect: 'none' }],

@@ -18,7 +18,7 @@ const card = (title: string, { name, to, response }: ShownRequest, values: Value
 
 function outcomeOf({ fate, isRefused, stale }: StaleWriteExample): string {
   if (fate === 'never sent') return `it sent this read to ${stale.to}, and then ended its transaction without a write`;
-  return `its write ${isRefused ? fateInWords({ fate: fate ?? 'refused' }) : 'did no harm'}`;
+  return `its write ${isRefused && fate ? fateInWords({ fate }) : 'did no harm'}`;
 }
 
 export function staleWrite(example: StaleWriteExample): Markup {

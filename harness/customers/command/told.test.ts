@@ -45,3 +45,14 @@ it.each([
   const watch = { bodyOf: () => '{"error":"no sku","password":"hunter2hunter2"}' };
   expect(responsesInWords({ run: { secrets: new Secrets() } as Run, sent, watch }, { isSuccess })).toEqual(expected);
 });
+
+it.each([
+  ['{"session":"9f3kQ2xT","total":12345678}', '{"session":"***","total":12345678}'],
+  ['aGk5.eyJ1IjoxfQ', '***'],
+])('shows no token of a response: %s', (body, shown) => {
+  const ran = { run: { secrets: new Secrets() } as Run, watch: { bodyOf: () => body } };
+  const sent = [{ receivedAt: 0, name: 'POST /login', status: 200 }];
+  expect(responsesInWords({ ...ran, sent }, { isSuccess: false })).toEqual([
+    `its last request, POST /login, got 200 ${shown}`,
+  ]);
+});

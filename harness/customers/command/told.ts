@@ -97,6 +97,9 @@ export function toldIn(ran: Ran, executed: Executed): Omit<Visit, 'mayRetry' | '
   };
 }
 
+/** A login's response has its token under any name, or none. */
+const mayBeToken = /(?=[\w+/=.-]*\d)(?=[\w+/=.-]*[a-z])[\w+/=.-]{8,}/gi;
+
 /**
  * What may explain why a command has failed: its last request, and before that the first that got a server's error.
  * `curl -f` prints no body, and a script may go on with a missing id.
@@ -106,7 +109,7 @@ export function responsesInWords(
   { isSuccess }: Pick<Executed, 'isSuccess'>,
 ): readonly string[] {
   const got = (one: Sent): string => {
-    const body = clipped(run.secrets.shown(watch.bodyOf(one), 'strict'));
+    const body = clipped(run.secrets.shown(watch.bodyOf(one), 'strict').replace(mayBeToken, '***'));
     return one.status === undefined ? 'got no response' : `got ${one.status}${body && ` ${body}`}`;
   };
   const last = isSuccess ? undefined : sent.findLast((one) => !isPageData(one));

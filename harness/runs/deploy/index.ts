@@ -35,7 +35,7 @@ export async function deploy(run: Run): Promise<Deployment> {
   const services = target.services?.(optionValuesOf(target, deploymentOptions.targetOptions));
   const asProcesses = 'prepare' in driver && driver.containers === undefined ? services : undefined;
   const notApplied = asProcesses?.checkAsProcesses() ?? [];
-  for (const text of asProcesses?.outdatedBuilds?.() ?? []) remark(text);
+  for (const text of asProcesses?.outdatedBuilds?.() ?? []) run.doubt(text);
   if (notApplied.length > 0)
     remark(`not applied: ${notApplied.join(', ')}; services run as processes, unless you say --driver docker`, {
       isAside: true,

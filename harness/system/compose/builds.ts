@@ -48,7 +48,9 @@ export function newerSourceOf(files: readonly string[], { copies }: Stage, conte
   );
   if (built === undefined || !copies.some(({ from }) => typeof from === 'object')) return undefined;
   const builtAtMs = statSync(built).ctimeMs + slackMs;
-  const sources = built.endsWith('.jar') ? '**/src/main/**/*.*' : '**/*.{go,rs}';
+  const sources = built.endsWith('.jar')
+    ? ['**/src/main/**/*.*', '**/{pom.xml,build.gradle,build.gradle.kts}']
+    : ['**/*.{go,rs}', '**/{go.mod,Cargo.toml}'];
   return globSync(sources, { cwd: context, exclude: ['**/{node_modules,target,build,runs}', '**/*_test.go'] })
     .map((name) => path.join(context, name))
     .find((file) => isFile(file) && statSync(file).mtimeMs > builtAtMs);

@@ -164,7 +164,7 @@ describe('what an earlier stage builds', () => {
     );
   });
 
-  it('gets a note if a source has changed since, whatever date the jar has', () => {
+  it('is doubted if a source has changed since, whatever date the jar has', () => {
     serviceOf(ofJar('shop', 'shop.jar'));
     const notes = (): readonly string[] | undefined => compose(file).services({}).outdatedBuilds?.();
     utimesSync(path.join(root, 'shop/target/shop.jar'), 0, 0);

@@ -34,6 +34,8 @@ export interface Examples {
   take(passed: Passed): Promise<void>;
 }
 
+const markNs = 1e9;
+
 const lastOf = ({ planned }: PlannedTrial): PlannedFailure | undefined => planned.at(-1);
 const isOf = (failure: string, trial: PlannedTrial): boolean => lastOf(trial)?.kind.name === failure;
 
@@ -47,15 +49,29 @@ export async function watchForExamples(
   if (context.load === undefined || !(paused ?? trials.some((trial) => isOf('lost-response', trial)))) return undefined;
   const { from, to } = (paused && lastOf(paused)?.seam) ?? {};
   const ends = system.nodes.filter(({ name }) => [from, to].includes(roleOf(name)));
-  const readers = await Promise.all(ends.map(async ({ name }) => [name, await system.followLog?.(name)] as const));
+  const follow = () => ({
+    at: system.clock.now(),
+    readers: Promise.all(
+      ends.map(async ({ name }) => [name, await system.followLog?.(name).catch(() => undefined)] as const),
+    ),
+  });
+  // What a node has printed before the end of the pause is no word on the stale write.
+  const marks = [follow()];
+  const stopMarking = system.plane.onTraffic(({ endedAt }) => {
+    if (paused && endedAt - (marks.at(-1)?.at ?? 0) > markNs) marks.push(follow());
+  });
   const exchanges = new Exchanges(system.plane);
   const staleWriteOf = async (facts: TakeoverFacts, { seams }: Passed): Promise<ProofExample | undefined> => {
+    const readers = (await marks.findLast(({ at }) => at < facts.resumedAt - markNs / 2)?.readers) ?? [];
     const logs = await Promise.all(readers.map(async ([name, read]) => [name, (await read?.()) ?? ''] as const));
     const check = seams.find(({ record }) => record && record.receivedAt === facts.staleWrite.check?.at);
     return staleWriteIn(exchanges.all, facts, new Map(logs), check && statementOf(check));
   };
   return {
-    stop: exchanges.stop,
+    stop() {
+      exchanges.stop();
+      stopMarking();
+    },
     async take(passed) {
       const { facts } = passed.takeover ?? {};
       // An example shows what the successor had written before.

@@ -14,7 +14,10 @@ const refusalWords = [/stale/i, /fenc/i, /reject/i, /(?<!conn|connection )refus/
 
 type Requests = Pick<StaleWriteExample, 'stale' | 'successor'>;
 
-/** `logs`: by node, what it has printed during the attempt. `statement`: that of the sender's check, without values. */
+/**
+ * `logs`: by node, what it has printed since just before the pause ended. `statement`: that of the sender's check,
+ * without values.
+ */
 export function staleWriteIn(
   exchanges: readonly Exchange[],
   facts: TakeoverFacts,

@@ -11,5 +11,6 @@ it.each([
 ])('excuses a command only for the wait for a slow start: %s', async (_, how, closed, names, isExcused) => {
   const system = { ends: [{ node: 'payment', how }], closedNodes: async () => closed };
   const steps = names.map((name) => ({ name, outcome: 'ok', attempts: 1 }) as const);
-  expect(await hasPolledInVain(system as never, 0, steps)).toBe(isExcused);
+  expect(await hasPolledInVain(system as never, 0, steps, ['pending', 'pending'])).toBe(isExcused);
+  expect(await hasPolledInVain(system as never, 0, steps, ['pending', 'a wrong total'])).toBe(false);
 });
