@@ -15,6 +15,8 @@ export interface Execution {
   readonly isSpared?: (elapsedMs: number) => boolean;
   /** From then on it is late, and polls more slowly among many others, as long as it `isSpared`. */
   readonly lateFromMs?: number;
+  /** It then polls more slowly even if it is alone, so that it doesn't use up its tries. */
+  readonly pollsInVain?: () => boolean;
   /** It has nothing more to do, and is asked to end. */
   readonly mayBeEnded?: () => boolean;
   readonly variables?: Readonly<Record<string, string>>;
@@ -47,6 +49,7 @@ export function execute(
     elapsedMs,
     isSpared,
     lateFromMs = Number.POSITIVE_INFINITY,
+    pollsInVain,
     mayBeEnded,
     variables,
   }: Execution,
@@ -74,7 +77,8 @@ export function execute(
     const ms = elapsedMs?.() ?? now - beganAt;
     if (ms >= limitMs && isSpared?.(ms) === true) limitMs = 1000 * (Math.floor(ms / 1000) + 1);
     isOverdue = ms >= limitMs;
-    if (ms >= lateFromMs && isSpared?.(ms) === true) poller?.slowDown(now);
+    const isInVain = pollsInVain?.() === true;
+    if ((isInVain || ms >= lateFromMs) && isSpared?.(ms) === true) poller?.slowDown(now, isInVain);
     else poller?.end();
     if (isOverdue || output.isTooLong || now - (askedAt ?? now) > graceMs) kill();
     else if (askedAt === undefined && mayBeEnded?.() === true) {

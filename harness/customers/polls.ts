@@ -1,7 +1,7 @@
 /**
  * A script starts several programs for each poll, so the customers who wait out a storm can take all cores, and starve
  * the system for which they wait. Their `sleep` is then made to last longer, as it would on a busy machine. Nothing
- * else is stopped, so no request runs into its time-out.
+ * else is stopped, so no request runs into its time-out. The same keeps a script from giving up during a slow restart.
  */
 import { readFileSync } from 'node:fs';
 
@@ -47,17 +47,18 @@ export class LatePoller {
     this.#pid = pid;
   }
 
-  /** Call it several times a second, from when the customer is late. */
-  slowDown(nowMs: number): void {
+  /** Call it several times a second, from when the customer is late. `isInVain`: no poll can bring news. */
+  slowDown(nowMs: number, isInVain = false): void {
     late.add(this);
     if (this.#stopped !== undefined) {
       if (nowMs >= this.#stopped.untilMs) this.#wake();
       return;
     }
-    const pid = late.size > fewMax ? sleepOf(String(this.#pid)) : undefined;
+    const pid = isInVain || late.size > fewMax ? sleepOf(String(this.#pid)) : undefined;
     if (pid === undefined || pid === this.#last) return;
     this.#last = pid;
-    this.#stopped = { pid, untilMs: nowMs + Math.min(pauseMsMax, (1000 * late.size) / pollsPerSecond) };
+    const pauseMs = isInVain ? pauseMsMax : Math.min(pauseMsMax, (1000 * late.size) / pollsPerSecond);
+    this.#stopped = { pid, untilMs: nowMs + pauseMs };
     send(pid, 'SIGSTOP');
   }
 

@@ -32,3 +32,23 @@ export function watchDowntime({ links, clock, config, driver, openedAt }: Watche
   return (since) =>
     outages.reduce((ms, { from, to }) => (from < since ? ms : ms + msOf(Math.min(to, clock.now()) - from)), 0);
 }
+
+/** A quicker start takes little of a script's patience. */
+const slowFromNs = 5e9;
+
+/** Call it once the system has started. Returns whether a node that had ended is now taking long to work again. */
+export function watchSlowStarts({ links, clock, driver, openedAt }: Watched): () => boolean {
+  // A busy machine slows a start down more than anything else.
+  const longestNs = 2 * startsMax * (clock.now() - openedAt);
+  const servers = new Set<string>();
+  const endedAt = new Map<string, number>();
+  driver.onExit((node) => endedAt.set(node, clock.now()));
+  links.onTraffic(({ from, to, purpose, outcome, receivedAt }) => {
+    if (purpose !== 'work' || outcome !== 'completed') return;
+    servers.add(to);
+    // A server reads its database long before it listens.
+    for (const node of servers.has(from) ? [to] : [from, to])
+      if (receivedAt > (endedAt.get(node) ?? Number.POSITIVE_INFINITY)) endedAt.delete(node);
+  });
+  return () => endedAt.values().some((at) => clock.now() - at > slowFromNs && clock.now() - at < longestNs);
+}

@@ -22,10 +22,11 @@ export interface LaunchPlace {
   isPolling(elapsedMs: number): boolean;
   /** See `watchDowntime`. */
   downMsSince(at: number): number;
+  isStartSlow(): boolean;
 }
 
 export async function launch(
-  { run, stage, fitting, key, isPolling, downMsSince }: LaunchPlace,
+  { run, stage, fitting, key, isPolling, downMsSince, isStartSlow }: LaunchPlace,
   command: Known,
   execution: Omit<Execution, 'log'>,
 ): Promise<Executed> {
@@ -35,6 +36,7 @@ export async function launch(
     ...execution,
     elapsedMs: () => elapsedMs() - downMsSince(beganAt),
     isSpared: isPolling,
+    pollsInVain: isStartSlow,
     log: path.join(run.directory, runFiles.clientLog),
     variables: {
       ...command.variables,
