@@ -11,10 +11,12 @@ export function reteller(
   const firsts = new Map<string, TrafficRecord>();
   const isIdle = (record: TrafficRecord): boolean =>
     record.transaction === undefined && background.includes(record) && background.isUsual(record);
-  return (record) => {
+  return (given) => {
+    // To let polls take turns is no fault.
+    const record = { ...given, faults: given.faults.filter((one) => one !== 'in-turn') };
     const { protocol, from, to, path, requestDigest, attempt, status, faults, receivedAt } = record;
     // Otherwise the next poll after a failure would count as a second attempt.
-    if (protocol !== 'http1') return faults.every((one) => one === 'in-turn') && isIdle(record) ? undefined : record;
+    if (protocol !== 'http1') return faults.length === 0 && isIdle(record) ? undefined : record;
     // A link that is down drops the background too.
     if (background.includes(record) && faults.every((one) => one === 'request-dropped')) return undefined;
     const name = requestName(record);
