@@ -20,7 +20,7 @@ async function waitingIn(program: string) {
 
 describe.runIf(existsSync(`/proc/self/task/${process.pid}/children`))('late customers', () => {
   it('sleep longer once they are many, and are never stopped in a request', async () => {
-    const few = [];
+    const few: Awaited<ReturnType<typeof waitingIn>>[] = [];
     for (let count = 0; count < 6; count += 1) few.push(await waitingIn('sleep 60'));
     const [asking, sleeping] = [await waitingIn('tail -f /dev/null'), await waitingIn('sleep 60')];
     await expect.poll(sleeping.isStopped).toBe(true);
