@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest';
 import { type Effect, parseLine } from '../../../../checkers/effects/index.ts';
+import { leavingOut } from '../../../../checkers/effects/model/index.ts';
 import type { TrafficRecord } from '../../../../core/evidence/index.ts';
 import type { SeenSeam } from '../../../plan/index.ts';
-import { addedWritesIn } from './added-writes.ts';
+import { addedWritesIn, singleRecordsIn } from './added-writes.ts';
 
 type Request = readonly [to: string, name: string, record?: Partial<TrafficRecord>];
 
@@ -55,4 +56,11 @@ it('takes no write between the tries of a job for one', () => {
   const lost: Request = ['carrier', 'POST /labels', { faults: ['request-dropped'] }];
   const seams = seamsOf([debit, reserve, lost, reserve, lost]);
   expect(addedWritesIn({ seams, effects: orderIn('failed'), usual, hasRestarted: false })).toEqual([]);
+});
+
+it('takes a usual row with another version for no compensation, but a new row for one', () => {
+  const rows = (...lines: string[]) => lines.map((line) => ({ ...parseLine(line), key: line, kind: 'rows' as const }));
+  const compared = (some: readonly Effect[]) => leavingOut(some, (name) => name === 'orders.version');
+  const effects = rows('orders state=done version=4', 'refunds cents=5');
+  expect(singleRecordsIn(effects, rows('orders state=done version=3'), compared)).toEqual(['refunds cents=5']);
 });

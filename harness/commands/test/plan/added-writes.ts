@@ -1,6 +1,6 @@
 /** Which writes of a trial only its fault has caused. A retry repeats a usual write, and is none of them. */
 
-import { type Effect, isAmong, minus } from '../../../../checkers/effects/index.ts';
+import { countOf, type Effect, isAmong, isNewRecord, lineOf, minus } from '../../../../checkers/effects/index.ts';
 import type { TrafficRecord } from '../../../../core/evidence/index.ts';
 import type { Learned } from '../../../learn/index.ts';
 import { isTableOf, objectsOf, type SeenSeam, traitsOf } from '../../../plan/index.ts';
@@ -52,3 +52,17 @@ export function addedWritesIn({ seams, effects, usual, hasRestarted }: Course): 
 /** Only HTTP/1 has a digest. */
 const areSame = ({ record: a }: SeenSeam, { record: b }: SeenSeam): boolean =>
   a?.requestDigest !== undefined && a.requestDigest === b?.requestDigest && a.path === b.path;
+
+/**
+ * What the failure has added once. A row that is there several times may be written for each try, and a usual one with
+ * another version is not new. `compared`: leaves out bookkeeping.
+ */
+export function singleRecordsIn(
+  effects: readonly Effect[],
+  usual: readonly Effect[],
+  compared: (some: readonly Effect[]) => readonly Effect[],
+): readonly string[] {
+  const plain = compared(usual);
+  const isUsual = (one: Effect): boolean => isAmong(one, usual) || compared([one]).some((rest) => isAmong(rest, plain));
+  return effects.filter((one) => isNewRecord(one) && !isUsual(one) && countOf(one, effects) === 1).map(lineOf);
+}

@@ -3,9 +3,8 @@
  * trial is run again with a second fault there. A storm hits many customers, so it is first repeated for one of them.
  */
 
-import { countOf, type Effect, isAmong, isNewRecord, lineOf } from '../../../../checkers/effects/index.ts';
+import { type Effect, isAmong, lineOf } from '../../../../checkers/effects/index.ts';
 import type { PlannedFault } from '../../../../nemesis/index.ts';
-import type { Learned } from '../../../learn/index.ts';
 import {
   endsNode,
   type PlannedFailure,
@@ -18,7 +17,7 @@ import {
 import type { Run } from '../../../runs/index.ts';
 import type { FailurePath, StormPath } from '../../../trials/index.ts';
 import type { Entry, Step } from '../coverage/index.ts';
-import { addedWritesIn } from './added-writes.ts';
+import { addedWritesIn, singleRecordsIn } from './added-writes.ts';
 import { entryOf, rowOf } from './seams.ts';
 import type { Setting } from './setting.ts';
 
@@ -60,7 +59,7 @@ export class Compensations {
       hasRestarted: endsNode(only.kind),
     }).filter(({ seam, id }) => instance.nodesOf(seam.from) > 0 && !this.#planned.has(id));
     for (const { id } of added) this.#planned.add(id);
-    const compensations = singleRecordsIn(effects, learned);
+    const compensations = singleRecordsIn(effects, learned.states.flat(), (some) => comparedIn(some, setting));
     return trialsAt(first.journey, added.length > 0 ? seams : [], instance.nodesOf, { first }).flatMap((pair) => {
       const { kind, seam } = pair.planned[1] as PlannedFailure;
       const fault = this.#faults.find(({ nemesis }) => nemesis === nemesisOf[kind.name]);
@@ -104,7 +103,3 @@ export class Compensations {
 /** The usual states were learned before a trial showed, say, that a column holds a fencing token. */
 const comparedIn = (effects: readonly Effect[], { context }: Setting): readonly Effect[] =>
   context.oracle.withoutSuspects(effects, [...context.changeLog.noise.bookkeeping]);
-
-/** What the failure has added once. A row that is there several times may be written for each try. */
-const singleRecordsIn = (effects: readonly Effect[], { states }: Learned): readonly string[] =>
-  effects.filter((one) => isNewRecord(one) && !isAmong(one, states.flat()) && countOf(one, effects) === 1).map(lineOf);
