@@ -1,3 +1,4 @@
+import type { TrafficRecord } from '../../../../../core/evidence/index.ts';
 import { isRead, type ToldStep } from '../../../../../core/evidence/steps.ts';
 import { clients } from '../../../../../nemesis/index.ts';
 import type { RunningSystem } from '../../../../learn/index.ts';
@@ -5,22 +6,28 @@ import { type GivenUp, GivingUp } from '../giving-up.ts';
 import { visitUnderFailures } from '../inject.ts';
 import type { AttemptKind } from './kind.ts';
 
+type Answer = Pick<TrafficRecord, 'to' | 'responseDigest'>;
+
 /**
  * Call it when the customer has ended. Has it stopped polling while a node that was killed is still starting? Its
  * command's failure then shows only that the start is slow. `earlierEnds`: how many came before the attempt.
- * `answers`: the digests of its responses. One that has stopped at a new answer has failed because of that.
+ * `answers`: the records of its requests. One that has stopped at a new answer has failed because of that.
  */
 export async function hasPolledInVain(
   { ends, closedNodes }: Pick<RunningSystem, 'ends' | 'closedNodes'>,
   earlierEnds: number,
   steps: readonly ToldStep[],
-  answers: readonly (string | undefined)[],
+  answers: readonly Answer[],
 ): Promise<boolean> {
   const killed = ends.slice(earlierEnds).flatMap(({ node, how }) => (how === 'killed' ? node : []));
   const [last, before] = steps.toReversed();
-  if (killed.length === 0 || last === undefined || !isRead(last.name) || before?.name !== last.name) return false;
-  if (last.outcome === 'ok' && answers.at(-1) !== answers.at(-2)) return false;
-  return (await closedNodes?.())?.some((node) => killed.includes(node)) === true;
+  if (killed.length === 0 || last === undefined || !isRead(last.name)) return false;
+  const starting = (await closedNodes?.())?.filter((node) => killed.includes(node)) ?? [];
+  const [final, earlier] = answers.toReversed();
+  // A poll whose connection is refused leaves no record.
+  if (final !== undefined && starting.includes(final.to)) return true;
+  const hasNews = last.outcome === 'ok' && final?.responseDigest !== earlier?.responseDigest;
+  return starting.length > 0 && before?.name === last.name && !hasNews;
 }
 
 /** The usual attempt: failures are aimed at requests of the journey. A customer without faults has none. */
@@ -32,9 +39,9 @@ export const aimed: AttemptKind = {
     const givingUp = first?.kind.endsWithRetries && new GivingUp(context, attempt, held, first);
     const givenUp: GivenUp = {};
     const earlierEnds = instance.system.ends.length;
-    const answers: (string | undefined)[] = [];
-    const stop = instance.system.plane.onTraffic(({ from, purpose, responseDigest }) => {
-      if (from === clients && purpose === 'work') answers.push(responseDigest);
+    const answers: Answer[] = [];
+    const stop = instance.system.plane.onTraffic((record) => {
+      if (record.from === clients && record.purpose === 'work') answers.push(record);
     });
     const injected = await visitUnderFailures(instance, learned, trial?.planned ?? [], retries, {
       outlast: givingUp && (async (...given) => void Object.assign(givenUp, await givingUp.outlast(...given))),
