@@ -41,6 +41,7 @@ it('shows a sender that has fenced itself with its read and its own log line', (
     ...{ logLine: 'write rejected: stale fencing token 1 < 2', loggedBy: 'worker-1', isRefused: true },
   });
   expect(exampleWith('Connection refused\nconnect ECONNREFUSED')).not.toHaveProperty('logLine');
+  expect(exampleWith('ConditionalRejectingErrorHandler : the listener failed')).not.toHaveProperty('logLine');
 });
 
 it('shows the row of the table of money, with its times last, whatever the other tables are called', () => {

@@ -9,8 +9,8 @@ import { type Exchange, shown } from './exchanges.ts';
 /** These differ between any two requests. */
 const incidental = /^(?:host|date|connection|content-length)$|trace|span|request-?id|correlation|baggage|^x-b3/;
 const differencesMax = 4;
-/** Not the refusal of a connection. */
-const refusalWords = [/stale/i, /fenc/i, /reject/i, /(?<!conn|connection )refus/i];
+/** Not the refusal of a connection, nor a part of the name of a class. */
+const refusalWords = [/stale/i, /fenc/i, /\breject/i, /(?<!connection )\brefus/i];
 
 type Requests = Pick<StaleWriteExample, 'stale' | 'successor'>;
 
