@@ -46,3 +46,10 @@ it('gives each customer that comes while others wait a lower priority', async ()
   const expected = [0, 1, 0].map((by) => Math.min(19, getPriority() + by));
   expect(ended.map(({ lastLines }) => Number(lastLines[0]))).toEqual(expected);
 });
+
+it('counts no time in which a command polls in vain towards its deadline', async () => {
+  const [log, { signal }] = [fileWith('vain.log'), new AbortController()];
+  const exitOf = async (isInVain: boolean) =>
+    (await execute(['sleep', '1'], { log, signal, deadlineMs: 300, pollsInVain: () => isInVain })).exit;
+  expect([await exitOf(true), await exitOf(false)]).toEqual(['0', 'deadline']);
+});

@@ -15,7 +15,7 @@ export interface Execution {
   readonly isSpared?: (elapsedMs: number) => boolean;
   /** From then on it is late, and polls more slowly among many others, as long as it `isSpared`. */
   readonly lateFromMs?: number;
-  /** It then polls more slowly even if it is alone, so that it doesn't use up its tries. */
+  /** Such time doesn't count, and it polls more slowly even if it is alone, so that it doesn't use up its tries. */
   readonly pollsInVain?: () => boolean;
   /** It has nothing more to do, and is asked to end. */
   readonly mayBeEnded?: () => boolean;
@@ -71,13 +71,16 @@ export function execute(
   let askedAt: number | undefined;
   let isOverdue = false;
   let limitMs = deadlineMs;
+  let [lookedAt, inVainMs] = [beganAt, 0];
   const poller = child.pid === undefined ? undefined : new LatePoller(child.pid);
   const timer = setInterval(() => {
     const now = performance.now();
-    const ms = elapsedMs?.() ?? now - beganAt;
+    const isInVain = pollsInVain?.() === true;
+    inVainMs += isInVain ? now - lookedAt : 0;
+    lookedAt = now;
+    const ms = (elapsedMs?.() ?? now - beganAt) - inVainMs;
     if (ms >= limitMs && isSpared?.(ms) === true) limitMs = 1000 * (Math.floor(ms / 1000) + 1);
     isOverdue = ms >= limitMs;
-    const isInVain = pollsInVain?.() === true;
     if ((isInVain || ms >= lateFromMs) && isSpared?.(ms) === true) poller?.slowDown(now, isInVain);
     else poller?.end();
     if (isOverdue || output.isTooLong || now - (askedAt ?? now) > graceMs) kill();

@@ -41,7 +41,7 @@ it.each([
   let second = 20;
   const heard = { exit: (_node: string): void => undefined, record: (_record: object): void => undefined };
   const isStartSlow = watchSlowStarts({
-    ...{ openedAt: 0, clock: { now: () => second * 1e9 } },
+    ...{ config: {}, openedAt: 0, clock: { now: () => second * 1e9 } },
     driver: { onExit: (exit: never) => Object.assign(heard, { exit }) },
     links: { onTraffic: (record: never) => Object.assign(heard, { record }) },
   } as never);

@@ -37,12 +37,12 @@ export function watchDowntime({ links, clock, config, driver, openedAt }: Watche
 const slowFromNs = 5e9;
 
 /** Call it once the system has started. Returns whether a node that had ended is now taking long to work again. */
-export function watchSlowStarts({ links, clock, driver, openedAt }: Watched): () => boolean {
+export function watchSlowStarts({ links, clock, config, driver, openedAt }: Watched): () => boolean {
   // A busy machine slows a start down more than anything else.
   const longestNs = 2 * startsMax * (clock.now() - openedAt);
   const servers = new Set<string>();
   const endedAt = new Map<string, number>();
-  driver.onExit((node) => endedAt.set(node, clock.now()));
+  if (config.opDeadlineMs === undefined) driver.onExit((node) => endedAt.set(node, clock.now()));
   links.onTraffic(({ from, to, purpose, outcome, receivedAt }) => {
     if (purpose !== 'work' || outcome !== 'completed') return;
     servers.add(to);
