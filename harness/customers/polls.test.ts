@@ -25,9 +25,13 @@ describe.runIf(existsSync(`/proc/self/task/${process.pid}/children`))('late cust
     const [asking, sleeping] = [await waitingIn('tail -f /dev/null'), await waitingIn('sleep 60')];
     await expect.poll(sleeping.isStopped).toBe(true);
     expect([...few, asking].some(({ isStopped }) => isStopped())).toBe(false);
-    few[0]?.poller.slowDown(0, true);
-    await expect.poll(() => few[0]?.isStopped()).toBe(true);
     sleeping.poller.slowDown(3000);
     await expect.poll(sleeping.isStopped).toBe(false);
+  });
+
+  it('sleep longer even alone while they poll in vain', async () => {
+    const { poller, isStopped } = await waitingIn('sleep 60');
+    poller.slowDown(0, true);
+    await expect.poll(isStopped).toBe(true);
   });
 });

@@ -20,4 +20,5 @@ it('excuses a command whose polls the starting node itself has refused, whatever
   const system = { ends: [{ node: 'api', how: 'killed' }], closedNodes: async () => ['api'] };
   const steps = polls.map((name) => ({ name, outcome: 'ok', attempts: 1 }) as const);
   expect(await hasPolledInVain(system as never, 0, steps, answers('api', 'new', 'paid'))).toBe(true);
+  expect(await hasPolledInVain(system as never, 0, steps, answers('api', 'new', 'paid'), 2)).toBe(false);
 });

@@ -18,14 +18,15 @@ export async function hasPolledInVain(
   earlierEnds: number,
   steps: readonly ToldStep[],
   answers: readonly Answer[],
+  faults = 1,
 ): Promise<boolean> {
   const killed = ends.slice(earlierEnds).flatMap(({ node, how }) => (how === 'killed' ? node : []));
   const [last, before] = steps.toReversed();
   if (killed.length === 0 || last === undefined || !isRead(last.name)) return false;
   const starting = (await closedNodes?.())?.filter((node) => killed.includes(node)) ?? [];
   const [final, earlier] = answers.toReversed();
-  // A poll whose connection is refused leaves no record.
-  if (final !== undefined && starting.includes(final.to)) return true;
+  // A poll whose connection is refused leaves no record. But an earlier fault may have spoilt the last answer.
+  if (faults === 1 && final !== undefined && starting.includes(final.to)) return true;
   const hasNews = last.outcome === 'ok' && final?.responseDigest !== earlier?.responseDigest;
   return starting.length > 0 && before?.name === last.name && !hasNews;
 }
@@ -48,7 +49,13 @@ export const aimed: AttemptKind = {
       age: ageing.ofNewRows,
       waitMs: hasMissedCompensation ? instance.system.settler.horizonMs : 0,
     }).finally(stop);
-    const isInVain = await hasPolledInVain(instance.system, earlierEnds, injected.visit.steps, answers);
+    const isInVain = await hasPolledInVain(
+      instance.system,
+      earlierEnds,
+      injected.visit.steps,
+      answers,
+      trial?.planned.length,
+    );
     return { ...injected, ...givenUp, ...(isInVain && { hasOutlastedPolls: true }) };
   },
   isTriedAgain: true,
