@@ -8,6 +8,7 @@ import {
   type Change,
   isOutside,
   isRecord,
+  minus,
   pathOf,
   steadySteps,
   stepInWords,
@@ -226,10 +227,14 @@ export function learnedFrom(
   const ofRuns = [...plain, ...paced].map((run) => run.seams);
   const alike = paced.filter(({ changes }) => !masks.differ([plain[0].changes, changes]));
   const steps = steadySteps([...plain, ...alike].map(({ visit }) => visit.steps));
-  const states = [
-    ...steps.map((_, at) => (alike.length > 0 ? alike : paced).map(({ earlier }) => earlier[at] ?? [])),
-    [...plain, ...alike].map(({ changes }) => changes),
-  ].map(withFewestMessages);
+  const finalState = masks.effectsOf(plain[0].changes);
+  const lackOf = (state: readonly Change[]): number => minus(finalState, masks.effectsOf(state)).length;
+  // On a busy machine, a run may look before a poller has come. The run that has got furthest shows the step's work.
+  const before = (at: number): readonly (readonly Change[])[] =>
+    (alike.length > 0 ? alike : paced).map(({ earlier }) => earlier[at] ?? []).sort((a, b) => lackOf(a) - lackOf(b));
+  const states = [...steps.map((_, at) => before(at)), [...plain, ...alike].map(({ changes }) => changes)].map(
+    withFewestMessages,
+  );
   return {
     name,
     steps,
