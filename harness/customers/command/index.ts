@@ -13,7 +13,7 @@ import { learningCalmMs, openStage, patienceMsOf, type Run, setUp, type watchFir
 import { type Reads, readsOf } from '../reads.ts';
 import type { Customer, JourneySource, Visit } from '../source.ts';
 import { Abandoned } from './abandoned.ts';
-import { watchDowntime, watchSlowStarts } from './downtime.ts';
+import { watchSlowStarts } from './downtime.ts';
 import { noticeOnFixtures, questionsOnParts } from './fixtures.ts';
 import { Forms } from './forms.ts';
 import { Gate } from './gate.ts';
@@ -60,7 +60,7 @@ export function commandSource(
         : [`the tests of ${ofSuite.name} run once for each fresh system, and get no trials`]),
     ],
     async open(run, deployment) {
-      const [downMsSince, isStartSlow] = [watchDowntime(run), watchSlowStarts(run)];
+      const isStartSlow = watchSlowStarts(run);
       await setUp(run, deployment);
       const usual = await fittingFor(run, commands[0]?.argv ?? [], deployment, lane);
       const fitting = { ...usual, variables: { ...usual.variables, ...(await deployment.standIns.openToCommands()) } };
@@ -70,7 +70,7 @@ export function commandSource(
       const nextKey = (): string =>
         run.idPrefix + (visits++).toString(36).padStart(idLengths.key - idLengths.prefix, '0');
       const gates: Gate[] = [];
-      const shared = { run, stage, fitting, isPolling: watchPolling(run), downMsSince, isStartSlow };
+      const shared = { run, stage, fitting, isPolling: watchPolling(run), isStartSlow };
       // This rule comes before that of the seams, and before all faults.
       run.links.addRule({ id: 'fixtures', decide: (request) => gates.at(-1)?.decide(request) });
       run.links.onTraffic((record) => gates.at(-1)?.note(record));

@@ -2,7 +2,6 @@
 
 import path from 'node:path';
 import { idLengths } from '../../../core/evidence/journeys.ts';
-import { msOf } from '../../../core/util/nanoseconds.ts';
 import { type Run, runFiles, type Stage } from '../../runs/index.ts';
 import { type Executed, type Execution, execute } from '../execute.ts';
 import { readsOf } from '../reads.ts';
@@ -20,21 +19,16 @@ export interface LaunchPlace {
   readonly fitting: Fitting;
   readonly key: string;
   isPolling(elapsedMs: number): boolean;
-  /** See `watchDowntime`. */
-  downMsSince(at: number): number;
   isStartSlow(): boolean;
 }
 
 export async function launch(
-  { run, stage, fitting, key, isPolling, downMsSince, isStartSlow }: LaunchPlace,
+  { run, stage, fitting, key, isPolling, isStartSlow }: LaunchPlace,
   command: Known,
   execution: Omit<Execution, 'log'>,
 ): Promise<Executed> {
-  const beganAt = run.clock.now();
-  const { elapsedMs = () => msOf(run.clock.now() - beganAt) } = execution;
   const executed = await execute([...fitting.enter, ...command.argv], {
     ...execution,
-    elapsedMs: () => elapsedMs() - downMsSince(beganAt),
     isSpared: isPolling,
     pollsInVain: isStartSlow,
     log: path.join(run.directory, runFiles.clientLog),
