@@ -30,3 +30,15 @@ it.each<[string, Partial<Heard>]>([
   const told = answersOf({ own: [], anonymous: [], hasPassed: false, ...heard }, [pay, list], [], 1);
   expect(told).toEqual({ outcome: 'failed', answers: [[pay, list]] });
 });
+
+it('promises no second order to a customer who was ended before it sent that', () => {
+  const [post, poll] = ['POST /orders', 'GET /orders/:id'].map(
+    (name) => ({ name, outcome: 'ok', attempts: 1 }) as const,
+  ) as [ToldStep, ToldStep];
+  const steps = [post, poll, post, poll];
+  const lastOutcomes = (own: readonly ToldStep[], anonymous: readonly ToldStep[]) =>
+    answersOf({ own, anonymous, hasPassed: false }, steps, [], 3).answers.map((one) => one.at(-1)?.outcome);
+  expect(lastOutcomes([post], [poll])).toEqual(['no answer', 'no answer', 'no answer']);
+  expect(lastOutcomes([post, post], [poll])).toEqual(['ok']);
+  expect(lastOutcomes([], [post, poll])).toEqual(['ok']);
+});

@@ -46,9 +46,15 @@ export function answersOf(
   if (hasAllSteps && !all.some(isOdd) && hasPassed) return { outcome: 'served', answers: [steps] };
   const outcome = hasPassed && !own.some(isOdd) ? 'unknown' : 'failed';
   if (promised) return { outcome, answers: [promised] };
-  // No request has failed, so only the command's own assertion can have. If it has stopped early, no repeat confirms
-  // it.
-  if (hasAllSteps && !all.some(isOdd) && steps.slice(promising).length > 0) return { outcome, answers: [steps] };
+  // A journey may send one write twice. If each names its customer, they show that this one has stopped before the
+  // last.
+  const timesIn = (some: readonly ToldStep[], name: string): number => some.filter((one) => one.name === name).length;
+  const lacksWrite = steps.some(
+    ({ name }) => !isRead(name) && timesIn(anonymous, name) === 0 && timesIn(own, name) < timesIn(steps, name),
+  );
+  // No request has failed, so only the command's own assertion can have.
+  if (hasAllSteps && !lacksWrite && !all.some(isOdd) && steps.slice(promising).length > 0)
+    return { outcome, answers: [steps] };
   const stoppedAt = ({ name }: ToldStep, at: number): readonly ToldStep[] => [
     ...steps.slice(0, at),
     { name, outcome: 'no answer', attempts: 1 },
