@@ -13,6 +13,8 @@ const built = ['tests/test-support/build-once.ts'];
 const browser = ['reports/**/browser.test.ts'];
 /** They compare the manual, the help and the import rules with the code. */
 const repository = ['tests/without-nodes/{boundaries,docs,docs-types,saved-output}.test.ts'];
+/** They take a quarter of the time of all unit tests, so CI runs them while other steps only wait. */
+const simulations = ['harness/trials/live/{timers,periodic,under-load,time-under-load,*-shops}.test.ts'];
 /** It lies beside its code, but starts nodes and waits for them, as the files of `tests/` do. */
 const wholeRuns = 'harness/commands/test/under-load.test.ts';
 
@@ -43,6 +45,16 @@ const light = {
   exclude: [...never, ...Object.values(runs).flatMap(({ include }) => include)],
 };
 
+const inSharedProcesses = {
+  // All files share processes, because starting one for each of several hundred files would take longer than the
+  // tests. So each test must undo its changes to global state.
+  isolate: false,
+  // Most code is hot for only a second, and no core is idle. With its defaults, V8 spends a third of the CPU time
+  // in the threads that optimise code and collect garbage.
+  execArgv: ['--no-turbo-inlining', '--single-threaded-gc', '--max-semi-space-size=64'],
+  setupFiles: ['tests/test-support/seed-properties.ts', 'tests/test-support/end-async-tracking.ts'],
+};
+
 export default defineConfig({
   test: {
     // These limits only end tests that hang. They are long, so that no test fails because the machine is slow.
@@ -59,15 +71,10 @@ export default defineConfig({
       {
         name: 'unit',
         include: ['**/*.test.ts'],
-        exclude: [...never, 'tests/*.ts', 'tests/!(manual|scoreboard)/**', wholeRuns, ...browser],
-        // All files share processes, because starting one for each of several hundred files would take longer than the
-        // tests. So each test must undo its changes to global state.
-        isolate: false,
-        // Most code is hot for only a second, and no core is idle. With its defaults, V8 spends a third of the CPU time
-        // in the threads that optimise code and collect garbage.
-        execArgv: ['--no-turbo-inlining', '--single-threaded-gc', '--max-semi-space-size=64'],
-        setupFiles: ['tests/test-support/seed-properties.ts', 'tests/test-support/end-async-tracking.ts'],
+        exclude: [...never, 'tests/*.ts', 'tests/!(manual|scoreboard)/**', wholeRuns, ...browser, ...simulations],
+        ...inSharedProcesses,
       },
+      { name: 'simulation', include: simulations, exclude: never, ...inSharedProcesses },
       { name: 'browser', include: browser },
       { name: 'repository', include: repository, globalSetup: built },
       {

@@ -24,9 +24,13 @@ describe.runIf(hasOwnNetworksAnd('psql'))('a service on PostgreSQL', () => {
 
   it.each([
     ['resumes-transaction', 'deadlock api>', 'lost'],
-    ...(deep ? [['repeats-last-statement', 'deadlock api>', 'torn']] : []),
-    ['one-connection', 'restart ', 'stuck'],
-    ['finishes-at-stop', 'deploy worker>', 'lost'],
+    ...(deep
+      ? [
+          ['repeats-last-statement', 'deadlock api>', 'torn'],
+          ['one-connection', 'restart ', 'stuck'],
+          ['finishes-at-stop', 'deploy worker>', 'lost'],
+        ]
+      : []),
   ])('that %s is invalid after %s', async (mistake, failure, kind) => {
     const options = { target, targetOption: `MISTAKE=${mistake}`, only: `order: ${failure}`, failFast: true };
     const { verdict, summary, endings } = await explored(options);

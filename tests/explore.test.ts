@@ -88,28 +88,29 @@ describe('explore', () => {
     expect((await explored({ ...options, acceptFile: path.join(directory.path, 'ours.yaml') })).verdict).toBe('valid');
   });
 
-  it('fails only on what is not recorded as known', async () => {
-    const acceptFile = path.join(directory.path, 'gate.accepted.yaml');
-    writeFileSync(acceptFile, '');
-    const [known, other] = ['lost-response api>', 'error-after api>'];
-    const run = (mistake: string, ...only: string[]) => explored({ command: buying(mistake), only, acceptFile });
-    expect((await run('fresh-key', known)).exitCode).toBe(1);
-    expect((await runHarness(directory.path, `explore --record-known --accept-file ${acceptFile}`)).code).toBe(0);
-    expect(await run('fresh-key', known)).toMatchObject({
-      verdict: 'invalid',
-      exitCode: 0,
-      endings: [{ knownBecause: '' }],
-    });
-    expect(await run('fresh-key', known, other)).toMatchObject({
-      exitCode: 1,
-      endings: [{ newTrials: [expect.stringContaining(other)] }],
-    });
-    if (deep)
-      expect(await run('', known)).toMatchObject({
-        verdict: 'valid',
-        known: { gone: [expect.stringContaining('twice')] },
+  if (deep)
+    it('fails only on what is not recorded as known', async () => {
+      const acceptFile = path.join(directory.path, 'gate.accepted.yaml');
+      writeFileSync(acceptFile, '');
+      const [known, other] = ['lost-response api>', 'error-after api>'];
+      const run = (mistake: string, ...only: string[]) => explored({ command: buying(mistake), only, acceptFile });
+      expect((await run('fresh-key', known)).exitCode).toBe(1);
+      expect((await runHarness(directory.path, `explore --record-known --accept-file ${acceptFile}`)).code).toBe(0);
+      expect(await run('fresh-key', known)).toMatchObject({
+        verdict: 'invalid',
+        exitCode: 0,
+        endings: [{ knownBecause: '' }],
       });
-  });
+      expect(await run('fresh-key', known, other)).toMatchObject({
+        exitCode: 1,
+        endings: [{ newTrials: [expect.stringContaining(other)] }],
+      });
+      if (deep)
+        expect(await run('', known)).toMatchObject({
+          verdict: 'valid',
+          known: { gone: [expect.stringContaining('twice')] },
+        });
+    });
 
   it('makes the same trials in two lanes, and when it is stopped and resumed', async () => {
     const only = 'lost-re';

@@ -2,6 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { deep } from './test-support/cases.ts';
 import { copyOfPayouts } from './test-support/examples.ts';
 import { hasOwnNetworksAnd } from './test-support/own-networks.ts';
 import { repairPayouts } from './test-support/repair-payouts.ts';
@@ -38,29 +39,31 @@ describe.runIf(hasOwnNetworksAnd('psql', 'curl'))('a pipeline without a target',
     expect(efficacy?.summary).toMatch(/UPDATE orders, which came just before its successor's, was applied/);
   });
 
-  it('pays twice only with the stale write first, if its check also lets the latest claim pass', async () => {
-    const directory = copyOfPayouts();
-    const worker = path.join(directory, 'worker.mjs');
-    const mistaken = readFileSync(worker, 'utf8')
-      .replace('id, cart, cents', 'id, cents, leased_until::text as lease')
-      .replace('where id = $1', () => 'where id = $1 and (not paid or leased_until = $2)')
-      .replace('markPaid, [order.id]', 'markPaid, [order.id, order.lease]');
-    writeFileSync(worker, mistaken);
-    const flags = '--nemesis pause-leader --skip COMMIT --skip BEGIN --rate 3 --time 5 --horizon 3s';
-    const { runDirectory } = await reportOf(flags, directory);
-    const findings = readFileSync(path.resolve(directory, runDirectory, 'findings.md'), 'utf8');
-    expect(findings).toMatch(/woken just before its successor .* is there twice/);
-    expect(findings).toContain('Confirmed, under 1 fault');
-  });
+  if (deep)
+    it('pays twice only with the stale write first, if its check also lets the latest claim pass', async () => {
+      const directory = copyOfPayouts();
+      const worker = path.join(directory, 'worker.mjs');
+      const mistaken = readFileSync(worker, 'utf8')
+        .replace('id, cart, cents', 'id, cents, leased_until::text as lease')
+        .replace('where id = $1', () => 'where id = $1 and (not paid or leased_until = $2)')
+        .replace('markPaid, [order.id]', 'markPaid, [order.id, order.lease]');
+      writeFileSync(worker, mistaken);
+      const flags = '--nemesis pause-leader --skip COMMIT --skip BEGIN --rate 3 --time 5 --horizon 3s';
+      const { runDirectory } = await reportOf(flags, directory);
+      const findings = readFileSync(path.resolve(directory, runDirectory, 'findings.md'), 'utf8');
+      expect(findings).toMatch(/woken just before its successor .* is there twice/);
+      expect(findings).toContain('Confirmed, under 1 fault');
+    });
 
-  it('stores an order twice when the plan loses the response to that write', async () => {
-    const report = await reportOf('--nemesis all --only closed*INSERT --rate 3 --time 5 --horizon 1s');
-    const { effects, efficacy } = report.checkers;
-    expect(effects).toMatchObject({ verdict: 'invalid', summary: expect.stringMatching(/twice/) });
-    expect(efficacy?.verdict).toBe('valid');
-    // The faults that confirm the harm are no part of the plan.
-    expect(report).toMatchObject({ coverage: { hit: 1, planned: 1 } });
-  });
+  if (deep)
+    it('stores an order twice when the plan loses the response to that write', async () => {
+      const report = await reportOf('--nemesis all --only closed*INSERT --rate 3 --time 5 --horizon 1s');
+      const { effects, efficacy } = report.checkers;
+      expect(effects).toMatchObject({ verdict: 'invalid', summary: expect.stringMatching(/twice/) });
+      expect(efficacy?.verdict).toBe('valid');
+      // The faults that confirm the harm are no part of the plan.
+      expect(report).toMatchObject({ coverage: { hit: 1, planned: 1 } });
+    });
 
   it('multiplies the retries of two layers', async () => {
     const { storms } = await checkersOf(

@@ -58,23 +58,24 @@ describe('the secrets of a system', () => {
     expect((await runHarness(directory, `replay ${stored}`)).stderr).toContain('set the variable API_KEY');
   });
 
-  it('are masked by `explore`, whose masked entries can be pasted', async () => {
-    const directory = folder();
-    const explore = (flags: string) => runHarness(directory, `explore ${flags} --json`);
-    const only = '--only order:*lost-response*pay.example';
-    const found = await explore(`${shop} ${only} --lanes 2`);
-    expect([found.code, leaksIn(directory, found)]).toEqual([1, []]);
+  if (deep)
+    it('are masked by `explore`, whose masked entries can be pasted', async () => {
+      const directory = folder();
+      const explore = (flags: string) => runHarness(directory, `explore ${flags} --json`);
+      const only = '--only order:*lost-response*pay.example';
+      const found = await explore(`${shop} ${only} --lanes 2`);
+      expect([found.code, leaksIn(directory, found)]).toEqual([1, []]);
 
-    const [ending] = (JSON.parse(found.stdout).exploration as Exploration).endings;
-    expect(ending?.trial).toContain('POST /accounts/***STRIPE_KEY***/charges');
-    expect(ending?.acceptance).toContain('note=***STRIPE_KEY*** order=$order password=***');
-    writeFileSync(path.join(directory, 'explore.accepted.yaml'), ending?.acceptance ?? '');
-    const accepted = await explore(`--resume ${found.report().runDirectory}`);
-    expect((JSON.parse(accepted.stdout).exploration as Exploration).endings).toMatchObject([
-      { ruling: { is: 'accepted' } },
-    ]);
-    expect(leaksIn(directory, accepted)).toEqual([]);
-  });
+      const [ending] = (JSON.parse(found.stdout).exploration as Exploration).endings;
+      expect(ending?.trial).toContain('POST /accounts/***STRIPE_KEY***/charges');
+      expect(ending?.acceptance).toContain('note=***STRIPE_KEY*** order=$order password=***');
+      writeFileSync(path.join(directory, 'explore.accepted.yaml'), ending?.acceptance ?? '');
+      const accepted = await explore(`--resume ${found.report().runDirectory}`);
+      expect((JSON.parse(accepted.stdout).exploration as Exploration).endings).toMatchObject([
+        { ruling: { is: 'accepted' } },
+      ]);
+      expect(leaksIn(directory, accepted)).toEqual([]);
+    });
 
   if (deep)
     it('are masked in the lanes of a plan, which is repeated from its schedule', async () => {

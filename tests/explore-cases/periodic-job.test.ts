@@ -1,5 +1,6 @@
 /** A clean-up that works for no customer, and so is at no seam of a journey. */
 import { describe, expect, it } from 'vitest';
+import { deep } from '../test-support/cases.ts';
 import { hasOwnNetworksAnd } from '../test-support/own-networks.ts';
 import { projectOf } from './support/project.ts';
 
@@ -14,8 +15,9 @@ describe.runIf(hasOwnNetworksAnd('psql'))('a periodic job that meets an error of
     expect(code).toBe(1);
   });
 
-  it('is valid once it catches that error', async () => {
-    const { code, stdout } = await (await projectOf('periodic-job')).test({ ...flags, options: { FIX: 'on' } });
-    expect([code, stdout]).toEqual([0, expect.stringContaining('1 of 1 trial')]);
-  });
+  if (deep)
+    it('is valid once it catches that error', async () => {
+      const { code, stdout } = await (await projectOf('periodic-job')).test({ ...flags, options: { FIX: 'on' } });
+      expect([code, stdout]).toEqual([0, expect.stringContaining('1 of 1 trial')]);
+    });
 });

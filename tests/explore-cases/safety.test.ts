@@ -1,6 +1,7 @@
 /** Whatever its verdict, an exploration must not change the user's data. */
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { deep } from '../test-support/cases.ts';
 import { hasProgram } from '../test-support/needs.ts';
 import { hasOwnNetworksAnd } from '../test-support/own-networks.ts';
 import {
@@ -87,9 +88,10 @@ describe.runIf(hasOwnNetworksAnd('curl'))('a file in a bind mount', patient, () 
     expect(readFileSync(project.file('data/orders.txt'), 'utf8')).toBe("the user's own order\n");
   });
 
-  it('is named if a target without a private view has changed it', async () => {
-    const report = await (await writableProject()).explore();
-    expectVerdict(report, 'valid', 'unknown');
-    expect(notesIn(report)).toContain('orders.txt');
-  });
+  if (deep)
+    it('is named if a target without a private view has changed it', async () => {
+      const report = await (await writableProject()).explore();
+      expectVerdict(report, 'valid', 'unknown');
+      expect(notesIn(report)).toContain('orders.txt');
+    });
 });
