@@ -26,10 +26,9 @@ export const aimed: AttemptKind = {
     const { visit } = injected;
     const killed = instance.system.ends.slice(earlierEnds).flatMap(({ node, how }) => (how === 'killed' ? node : []));
     const closed = killed.length === 0 ? [] : ((await instance.system.closedNodes?.()) ?? []);
-    const restart = { starting: killed.filter((node) => closed.includes(node)), steps: visit.steps, answers };
-    // After two faults, the first may have spoilt the last answer.
-    const mayBeRefused = visit.failedTest !== undefined && trial?.planned.length === 1;
-    const refused = mayBeRefused ? refusedReadIn(restart, learned.steps) : undefined;
+    const starting = killed.filter((node) => closed.includes(node));
+    const restart = { starting, faults: trial?.planned.length ?? 0, steps: visit.steps, answers };
+    const refused = visit.failedTest === undefined ? undefined : refusedReadIn(restart, learned);
     return {
       ...injected,
       ...givenUp,
