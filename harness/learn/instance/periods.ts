@@ -19,6 +19,8 @@ interface Series {
   /** The first has not directly followed a failure of its node, or work for a customer. */
   readonly isUnprompted: boolean;
   last: TrafficRecord;
+  /** The latest such request, also for a customer, and whatever it has found. */
+  sentAt: number;
   /** The first since the last customer or fault. */
   calmFrom: number;
   rounds: number;
@@ -72,13 +74,17 @@ export class Periods {
     const isFailure = purpose === 'work' && hasFailed(record);
     if (isOfCustomer || isFailure) this.#disturbedAt = endedAt;
     if (isOfCustomer || isFailure) this.#promptedAt.set(from, endedAt);
-    if (isOfCustomer || purpose !== 'work') return;
+    if (purpose !== 'work' && purpose !== 'idle') return;
     const signature = this.#system.settler.activity.background.signatureOf(record);
     // A timer begins anew with its process.
     const lifeFrom = this.#lifeFrom(from);
     const key = `${from} ${lifeFrom} ${signature}`;
-    const series = this.#series.get(key) ?? {
-      ...{ signature, lifeFrom, firstAt: receivedAt, calmFrom: receivedAt, last: record },
+    const known = this.#series.get(key);
+    if (known !== undefined) known.sentAt = receivedAt;
+    // A claim of rows that has found none is idle, and a round of its job all the same. A heartbeat is none.
+    if (isOfCustomer || (purpose === 'idle' && record.isEmpty !== true)) return;
+    const series = known ?? {
+      ...{ signature, lifeFrom, firstAt: receivedAt, sentAt: receivedAt, calmFrom: receivedAt, last: record },
       isUnprompted: msOf(receivedAt - (this.#promptedAt.get(from) ?? 0)) > promptMs,
       ...{ rounds: 1, gapMs: 0, periodMs: 0, idleGapMs: 0 },
     };
@@ -172,7 +178,6 @@ export class Periods {
     const life = this.#lifeFrom(node);
     const counts = ({ last: { from }, lifeFrom }: Series): boolean =>
       from === node ? lifeFrom === life : !beside.includes(from);
-    return () =>
-      this.#series.values().some((one) => one.signature === signature && one.last.receivedAt > since && counts(one));
+    return () => this.#series.values().some((one) => one.signature === signature && one.sentAt > since && counts(one));
   }
 }

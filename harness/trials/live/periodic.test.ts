@@ -70,6 +70,18 @@ it('fails a poll that is a seam of the customer too', async () => {
   );
 });
 
+it.each([
+  ['goes on', 'valid'],
+  ['stops', 'invalid'],
+] as const)('a poll that finds nothing is a job too: if it %s, the run is %s', async (onError, verdict) => {
+  const cleanUp = { role: 'worker', everyMs: 250, onError, isPoll: true, hasTwoWorkers: true } as const;
+  const found = await run(cleanUp, { only: [lostCharge, 'job-error'] });
+  expect([found.verdict, madeIn(found)], found.summary).toEqual([
+    verdict,
+    expect.arrayContaining(['order: job-error worker>db SELECT claim_sessions']),
+  ]);
+});
+
 it('lets a customer come before it takes the flush of a counter for stopped', async () => {
   const load = { ...simulatedLoad({ groupSize: 1, seed: 0, stormAt: 'db-1' }), planJobs: jobTrialsOf };
   const shop = {

@@ -69,7 +69,8 @@ export function createNetwork(time: Time, latencyMs: number): Network {
       published,
       method,
       path,
-      purpose,
+      // As `FOR UPDATE SKIP LOCKED` that has found no row.
+      purpose: sent?.isEmpty && name?.includes('claim_') ? 'idle' : purpose,
       receivedAt,
       outcome,
       faults,

@@ -10,12 +10,14 @@ export interface CleanUp {
   readonly onError: 'goes on' | 'pauses' | 'exits' | 'stops' | 'refuses';
   /** After so many it ends by itself. */
   readonly rounds?: number;
+  /** It polls for work, and never finds any. */
+  readonly isPoll?: true;
   readonly hasTwoWorkers?: true;
   readonly lacksRestartPolicy?: true;
 }
 
 export async function cleanUpEvery(
-  { everyMs, onError, rounds = Number.POSITIVE_INFINITY }: CleanUp,
+  { everyMs, onError, isPoll, rounds = Number.POSITIVE_INFINITY }: CleanUp,
   process: Process,
   db: Clients,
   service: Program,
@@ -23,7 +25,7 @@ export async function cleanUpEvery(
   for (let round = 0; round < rounds; round += 1) {
     await process.sleep(everyMs);
     try {
-      await db.write(undefined, ['DELETE sessions', () => false]);
+      await (isPoll ? db.claim('sessions') : db.write(undefined, ['DELETE sessions', () => false]));
     } catch {
       if (onError === 'stops') return;
       if (onError === 'pauses') await process.sleep(20_000);
