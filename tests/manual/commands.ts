@@ -20,7 +20,22 @@ function flagTable(flags: readonly Flag[]): string {
   );
 }
 
-function section(command: CommandDescription): string {
+/** The flags that aren't settings, and that several commands have with the same meaning. */
+function sharedAmong(commands: readonly CommandDescription[]): readonly Flag[] {
+  const all = commands.flatMap(({ flags }) => flags).filter((flag) => !isAmong(settingFlags, flag));
+  return all.filter((flag, at) => !isAmong(all.slice(0, at), flag) && isAmong(all.slice(at + 1), flag));
+}
+
+function sharedLine(command: CommandDescription, shared: readonly Flag[]): string | false {
+  const names = (flags: readonly Flag[]): string => codes(flags.map(({ name }) => `--${name}`));
+  const taken = shared.filter((flag) => isAmong(command.flags, flag));
+  const lacking = shared.filter((flag) => !isAmong(command.flags, flag));
+  if (taken.length === 0) return false;
+  if (lacking.length === 0) return `${heading('Shared flags')}: all.`;
+  return `${heading('Shared flags')}: ${lacking.length < taken.length ? `all but ${names(lacking)}` : names(taken)}.`;
+}
+
+function section(command: CommandDescription, shared: readonly Flag[]): string {
   const settings = groups.flatMap((group) => {
     const taken = settingsOf(group).filter((flag) => isAmong(command.flags, flag));
     const which = taken.length === settingsOf(group).length ? 'all' : codes(taken.map(({ name }) => `--${name}`));
@@ -31,13 +46,15 @@ function section(command: CommandDescription): string {
     `${prose(command.summary)}.`,
     `Usage: ${code(`harness ${usageOf(command)}`)}`,
     ...command.examples.map(({ line, explanation }) => `    # ${explanation}\n    ${line}`),
-    flagTable(command.flags.filter((flag) => !isAmong(settingFlags, flag))),
+    flagTable(command.flags.filter((flag) => !isAmong([...settingFlags, ...shared], flag))),
+    sharedLine(command, shared),
     settings.length > 0 && `Settings: ${settings.join(', ')}.`,
   );
 }
 
 export async function commandsPage(): Promise<string> {
   const commands = await Promise.all(Object.values(commandLoaders).map((load) => load()));
+  const shared = sharedAmong(commands);
   return paragraphs(
     '# Commands and flags',
     'Run a command with `npx harness`. Each takes `--help`, and ends with an [exit code](exit-codes.md).',
@@ -45,7 +62,9 @@ export async function commandsPage(): Promise<string> {
       ['command', 'what it does'],
       commands.map(({ name, summary }) => [heading(`harness ${name}`, code(name)), prose(summary)]),
     ),
-    ...commands.map(section),
+    ...commands.map((command) => section(command, shared)),
+    '## Shared flags',
+    flagTable(shared),
     '## Settings',
     'Several commands share these flags. Except for `--config`, each is also an environment variable and a key of `harness.config.ts`: `--read-quorum 2`, `SEAMPROOF_READ_QUORUM=2` and `{ readQuorum: 2 }` mean the same. The flag wins over the variable, and the variable over the file.',
     ...groups.flatMap((group) => [`### ${group}`, flagTable(settingsOf(group))]),
