@@ -4,7 +4,8 @@
  *
  * Fencing: the acceptor stores the highest token of a scope before it acknowledges any request that carries that token.
  * It checks the token of prepares as well as accepts, because a promise to a deposed leader would force the new leader
- * to retry.
+ * to retry. The token is checked before the ballot, or a deposed leader could learn a high ballot from a conflict, and
+ * return with a higher one. Tokens in ballots alone would let it write every key that its successor hasn't touched.
  */
 import type { Runtime } from '../runtime/port.ts';
 import { type Ballot, compareBallots } from './ballot.ts';

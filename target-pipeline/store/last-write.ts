@@ -1,7 +1,8 @@
 /**
  * A node that wrote a register last can write it again without a prepare. It uses the ballot directly after that of its
  * last write. If another proposer has prepared since then, its ballot is newer than both, and replicas refuse the
- * accept (decision 0011).
+ * accept. Prepares would otherwise be almost half of all requests. One replica may have stored a refused accept all
+ * the same, and the retry recognises that by `operationIds`, so names of nodes must be unique.
  */
 import { type Ballot, ballotDirectlyAfter, compareBallots } from './ballot.ts';
 import type { Accepted, Envelope, Fence } from './protocol.ts';
