@@ -42,7 +42,7 @@ const systems = {
       ),
     }),
   },
-  // Temporal's order app is not in this repository. The README says how it was run.
+  // Temporal's order app is not in this repository. docs/examples/bugs-found.md says how it was run.
   'temporal-orders': {
     draw: (run) => {
       const finding = [/^✗ \d+ +LOST: .* orders\.orders is missing$/, /^- orders\.shipments /];

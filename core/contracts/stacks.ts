@@ -1,4 +1,4 @@
-/** Thread dumps of the runtimes that load no hook. See docs/reference/lines.md. */
+/** Thread dumps of the runtimes that load no hook. See docs/guides/findings.md#lines-of-code. */
 
 export type Runtime = 'jvm' | 'go';
 

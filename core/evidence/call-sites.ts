@@ -1,4 +1,4 @@
-/** Where in the application's code a request is sent. See docs/reference/lines.md. */
+/** Where in the application's code a request is sent. See docs/guides/findings.md#lines-of-code. */
 
 /** One line of source code. It is there to be shown: no name, id, comparison or verdict depends on it. */
 export interface CallSite {

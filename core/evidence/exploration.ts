@@ -1,4 +1,4 @@
-/** What `harness explore` has tried and found: the content of `exploration.json`. See docs/reference/explore.md. */
+/** What `harness explore` has tried and found: the content of `exploration.json`. See docs/guides/explore.md. */
 import type { Ending } from './explored/endings.ts';
 import type { Question } from './explored/questions.ts';
 import type { Seam, Trial } from './explored/trials.ts';

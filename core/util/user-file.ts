@@ -5,7 +5,7 @@
 import { closeSync, existsSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { decodeText } from './decode-text.ts';
 
-/** `docs/reference/limits.md` states these. */
+/** `docs/reference/run-files.md#limits-on-your-files` states these. */
 const kibMax = {
   startup: 128,
   yaml: 512,

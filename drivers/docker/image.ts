@@ -91,7 +91,7 @@ async function ensureBase(
     throw new InfrastructureError(
       'deploy',
       `the base image ${name} is not on this machine and could not be pulled: ${error instanceof Error ? error.message : String(error)}`,
-      'log in to its registry with `docker login`, name an image that is on this machine with --docker-base, or make one (docs/guides/docker.md)',
+      'log in to its registry with `docker login`, name an image that is on this machine with --docker-base, or make one (docs/guides/drivers.md)',
       { cause: error },
     );
   }

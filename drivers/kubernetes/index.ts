@@ -1,4 +1,4 @@
-/** The driver `kubernetes`: pods that run already. docs/decisions/0015-agents-in-ephemeral-containers.md says how. */
+/** The driver `kubernetes`: pods that run already. docs/project/architecture.md says why it has agents. */
 import type { FoundSystem } from '../../core/contracts/found.ts';
 import { InfrastructureError } from '../../core/util/infrastructure-error.ts';
 import type { DriverKind, DriverOptions, DriverSettings } from '../driver-kind.ts';

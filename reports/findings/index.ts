@@ -1,6 +1,6 @@
 /**
  * Groups the endings and crashes of an exploration by their cause, worst first. A pure function of `exploration.json`.
- * See docs/reference/findings.md.
+ * See docs/guides/findings.md.
  */
 
 import { createHash } from 'node:crypto';

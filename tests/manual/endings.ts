@@ -20,17 +20,17 @@ Each ending gets one of three verdicts:
 
 Every law is asked about every ending, so one sure breach is enough, whatever else is in doubt. The worst breach gives
 the finding its headline. A missing effect is confirmed only after
-[your system's timers](../concepts/seams.md#slow-repairs).
+[your system's timers](../guides/plan.md#your-systems-timers).
 
 ## Allowed endings
 
 - A customer who saw success is left with the same data as without faults.
 - A customer who got no answer to a step, or a 5xx, can't know whether it happened. So the state before that step and
   the state after it are both allowed. If the step is half done, the harness sends it again, and the ending passes if
-  that [second try](customers.md#the-second-try) completes it and no money had moved.
+  that [second try](../guides/plan.md#the-second-try) completes it and no money had moved.
 - A job's count of tries, its errors, a row's version and a lease may differ, if runs without faults show that they are
-  only [traces of a retry](../concepts/seams.md#bookkeeping).
-- After a [race](../guides/races.md), the result is one that the two requests also give one after the other.
+  only [traces of a retry](compared-state.md#bookkeeping).
+- After a [race](../guides/explore.md#races), the result is one that the two requests also give one after the other.
 - A job may [end as a dead letter](../guides/plan.md#until-the-caller-gives-up), if no money was taken for it.
 
 ## Doubles without faults

@@ -136,7 +136,7 @@ export function faultsPage(): string {
     ),
     [
       '- *Own networks* are Linux network namespaces: `--network own`, or a target that names its `ports`.',
-      '- `ports` and `nodeFaults` are properties of the [target](api.md#targetdefinition). Attached containers need [a little more](../guides/docker.md) for faults of links.',
+      '- `ports` and `nodeFaults` are properties of the [target](api.md#targetdefinition). Attached containers need [a little more](../guides/drivers.md) for faults of links.',
       "- With Docker, `NET_ADMIN` is a capability of your containers. In Kubernetes it is one of the harness's agent, which the namespace must admit. *ptrace* means that the agent may trace the pod's processes.",
       `- In Kubernetes, every run needs ${codes(neededRights)}.`,
       '- `random-pair` also needs whatever the faults that it draws need.',

@@ -13,7 +13,7 @@ const { workloads, checkers } = registry;
 
 const registers = { read: '→ a number, or `null`', write: 'a number', cas: '`[expected, new]` → `false` if refused' };
 const transactions = {
-  txn: 'the steps of a [transaction](../guides/isolation.md) → the same steps, with what they read',
+  txn: 'the steps of a [transaction](../guides/check-history.md#transactions) → the same steps, with what they read',
 };
 const orders = {
   'place-order': '`{ orderKey, customer, amountCents, items, wait }` → `{ orderId, status, amountCents }`',

@@ -55,7 +55,7 @@ export async function writeExampleFiles(directory: string): Promise<void> {
     writeFileSync(path.join(directory, name), `${lines.join('\n')}\n`);
   const [, table = '', map = ''] =
     /\n( {4}who,.*?)\n```ts\n(.*?)```/s.exec(
-      readFileSync(path.join(root, 'docs/reference/history-formats.md'), 'utf8'),
+      readFileSync(path.join(root, 'docs/guides/check-history.md'), 'utf8'),
     ) ?? [];
   writeFileSync(path.join(directory, 'calls.csv'), table.replaceAll(' ', ''));
   writeFileSync(path.join(directory, 'calls.ts'), map);

@@ -102,7 +102,7 @@ describe('the links in the docs', () => {
   });
 
   it('reach every page of the manual from its index', () => {
-    const manual = pages.filter((page) => /^docs\/(?!decisions\/|README)/.test(page));
+    const manual = pages.filter((page) => /^docs\/(?!README)/.test(page));
     const index = textOf('docs/README.md');
     expect(manual.filter((page) => !index.includes(`](${path.relative('docs', page)})`))).toEqual([]);
   });

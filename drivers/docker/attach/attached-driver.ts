@@ -235,7 +235,7 @@ class AttachedContainers implements AttachedDriver {
     throw new InfrastructureError(
       'deploy',
       `the containers of ${attach} could not be restored after a fault: ${problems.flat().join('; ')}`,
-      'start them differently (docs/guides/docker.md), or let the harness deploy the target: --driver docker without --attach',
+      'start them differently (docs/guides/drivers.md), or let the harness deploy the target: --driver docker without --attach',
     );
   }
 

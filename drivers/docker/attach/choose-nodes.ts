@@ -71,7 +71,7 @@ export function chooseNodes(
   throw new InfrastructureError(
     'deploy',
     `the containers with the label ${labelFor(attach)} are not the nodes that were expected: ${problems.join('; ')}`,
-    `the containers are named ${names}, and \`nodes\` of your target must return these names; for the reference pipeline, set --replicas; docs/guides/docker.md explains --attach`,
+    `the containers are named ${names}, and \`nodes\` of your target must return these names; for the reference pipeline, set --replicas; docs/guides/drivers.md explains --attach`,
   );
 }
 

@@ -1,4 +1,4 @@
-/** A started system, as tests see it. See docs/guides/vitest.md. */
+/** A started system, as tests see it. See docs/guides/journeys.md. */
 
 import type { Mail } from '../../../core/evidence/mails.ts';
 import type { ofLoad, UserConfig } from '../../config/index.ts';

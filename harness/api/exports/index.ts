@@ -156,7 +156,7 @@ export type ShopDescription = ShopWith<Request>;
 
 /**
  * The parts of a target that the workload `orders` and its checkers need, from a description of your shop. See
- * docs/guides/orders.md.
+ * docs/reference/target.md.
  */
 export function shop(
   description: ShopDescription,

@@ -27,7 +27,7 @@ interface Fixtures<Target> {
   system: SystemUnderTest<Target>;
 }
 
-/** The system starts once for a file, when a test first uses it. See docs/guides/vitest.md. */
+/** The system starts once for a file, when a test first uses it. See docs/guides/journeys.md. */
 export function seamproof<Target = unknown>(
   target: string | URL,
   { timeout = 180_000, ...options }: VitestOptions = {},

@@ -60,10 +60,10 @@ describe('harness init', () => {
     expect(missingIn(requests, registers)).toEqual([]);
   });
 
-  it('writes the file that docs/guides/http-service.md shows, which is also valid JavaScript', async () => {
+  it('writes the file that docs/reference/target.md shows, which is also valid JavaScript', async () => {
     await init('shop.mjs');
     expect((await findTarget(path.join(directory, 'shop.mjs'), registry)).name).toBe('my-store');
-    const page = readFileSync(path.resolve(import.meta.dirname, '../../../docs/guides/http-service.md'), 'utf8');
+    const page = readFileSync(path.resolve(import.meta.dirname, '../../../docs/reference/target.md'), 'utf8');
     expect(page).toContain(readFileSync(path.join(directory, 'shop.mjs'), 'utf8'));
   });
 

@@ -1,6 +1,6 @@
 /**
  * Which of the surveyed journeys are learned: of a suite, a test for each kind of step; for a gate, those that the
- * change touches. See docs/reference/speed.md.
+ * change touches. See docs/guides/speed.md.
  */
 import type { Exploration, LeftOutTest } from '../../../core/evidence/exploration.ts';
 import { isRead } from '../../../core/evidence/steps.ts';

@@ -1,4 +1,4 @@
-/** Two actors whose steps overlap, and the schedules of their requests. See docs/reference/races.md. */
+/** Two actors whose steps overlap, and the schedules of their requests. See docs/guides/explore.md#races. */
 import type { TrafficRecord } from '../../../core/evidence/index.ts';
 import { maxOf } from '../../../core/util/extremes.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';

@@ -200,7 +200,7 @@ function workloadToExplore(target: Target, { workload, named }: ResolvedConfig, 
     code: 'unsupported-workload',
     happened: `${named?.includes('workload') ? `the workload ${workload}` : 'the target'} has no journey to explore`,
     expected:
-      'a journey that its file exports (docs/guides/journeys.md), a shop (docs/guides/orders.md), or a command: harness explore -- ./place-order.sh',
+      'a journey that its file exports (docs/guides/journeys.md), a shop (docs/reference/target.md#shops), or a command: harness explore -- ./place-order.sh',
   });
 }
 

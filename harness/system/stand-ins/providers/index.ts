@@ -26,7 +26,7 @@ export const providerAt = (host: string): string | undefined =>
 
 /**
  * The ready-made stand-in for a provider, such as `resend` or `openai`. `routes` adds or replaces routes. See
- * docs/guides/providers.md.
+ * docs/guides/stand-ins.md.
  */
 export function providerStandIn(name: string, options: { readonly routes?: StandIn['routes'] } = {}): StandIn {
   const schema = z.strictObject({ name: z.enum(Object.keys(providers)), routes: z.looseObject({}).optional() });

@@ -1,4 +1,4 @@
-/** A stand-in for Stripe's API, for its official SDKs. See docs/guides/stripe.md. */
+/** A stand-in for Stripe's API, for its official SDKs. See docs/guides/stand-ins.md#stripe. */
 import { z } from 'zod';
 import { requireShape } from '../../../user-code/index.ts';
 import { type Dialect, type ProviderContext, type StandIn, type StandInHandler, standIn } from '../definition.ts';
@@ -87,7 +87,7 @@ const operations = { ...reads, ...catalog, ...customers, ...payments, ...subscri
 
 /**
  * A stand-in for `api.stripe.com` that keeps state: customers, payment intents, Checkout sessions, refunds and
- * subscriptions. Only what moves money is an effect. See docs/guides/stripe.md.
+ * subscriptions. Only what moves money is an effect. See docs/guides/stand-ins.md.
  */
 export function stripeStandIn(options: StripeOptions = {}): StandIn {
   requireShape('stripeStandIn', schema, options, example);

@@ -1,6 +1,6 @@
 /**
  * The HTTP interface that a system is expected to have, by workload, if its target says nothing else. See "The default
- * API" in docs/guides/http-service.md. `orders`, `stock` and `registers` have the interface of the reference pipeline.
+ * API" in docs/reference/target.md. `orders`, `stock` and `registers` have the interface of the reference pipeline.
  */
 import type { ClientOperation } from '../index.ts';
 import type { Requests } from './requests.ts';
