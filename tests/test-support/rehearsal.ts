@@ -54,9 +54,8 @@ export async function writeExampleFiles(directory: string): Promise<void> {
   for (const [name, lines] of Object.entries(histories))
     writeFileSync(path.join(directory, name), `${lines.join('\n')}\n`);
   const [, table = '', map = ''] =
-    /\n( {4}who,.*?)\n```ts\n(.*?)```/s.exec(
-      readFileSync(path.join(root, 'docs/guides/check-history.md'), 'utf8'),
-    ) ?? [];
+    /\n( {4}who,.*?)\n```ts\n(.*?)```/s.exec(readFileSync(path.join(root, 'docs/guides/check-history.md'), 'utf8')) ??
+    [];
   writeFileSync(path.join(directory, 'calls.csv'), table.replaceAll(' ', ''));
   writeFileSync(path.join(directory, 'calls.ts'), map);
   writeFileSync(path.join(directory, 'broker.accepted.yaml'), 'ignore: {}\n');
