@@ -75,5 +75,10 @@ export function fateOf(held: Sent, sent: readonly Sent[], hasChanged?: boolean):
 const mayHaveWorked = ({ protocol = '', status = 0, effect }: TrafficRecord): boolean =>
   protocol.startsWith('http') && status >= 500 && effect !== 'none';
 
-/** A sender that has timed out, or closed its channel, never hears what became of its request. */
-const wasAnswered = ({ record }: Sent): boolean => record?.outcome === 'completed' && (record.status ?? 0) < 400;
+/**
+ * The proxy still reads the response if the sender has timed out. After a closed channel none comes, which is a 499.
+ */
+const wasAnswered = ({ record }: Sent): boolean =>
+  record?.outcome === 'completed'
+    ? (record.status ?? 0) < 400
+    : record?.respondedAt !== undefined && (record.status ?? 499) < 400;
