@@ -18,6 +18,10 @@ interface Series {
   readonly firstAt: number;
   /** The first has not directly followed a failure of its node, or work for a customer. */
   readonly isUnprompted: boolean;
+  /**
+   * Each came while its node served a request. Faults may cause those at equal gaps, and a timer would be the caller's.
+   */
+  isCalled: boolean;
   last: TrafficRecord;
   /** The latest such request, also for a customer, and whatever it has found. */
   sentAt: number;
@@ -45,8 +49,9 @@ const slackMs = 5000;
 const promptMs = 50;
 
 /** `undefined`: customers or faults may have caused its requests, or a start. */
-function everyMsOf({ lifeFrom, firstAt, rounds, gapMs, periodMs, idleGapMs }: Series): number | undefined {
+function everyMsOf({ lifeFrom, firstAt, rounds, gapMs, periodMs, idleGapMs, isCalled }: Series): number | undefined {
   if (idleGapMs > 0) return idleGapMs;
+  if (isCalled) return undefined;
   const { least, step, off } = slowTimerMs;
   const isRound = rounds === 2 && gapMs + off >= least && (gapMs + off) % step <= 2 * off;
   const ms = periodMs || (isRound ? gapMs : 0);
@@ -86,9 +91,13 @@ export class Periods {
     const series = known ?? {
       ...{ signature, lifeFrom, firstAt: receivedAt, sentAt: receivedAt, calmFrom: receivedAt, last: record },
       isUnprompted: msOf(receivedAt - (this.#promptedAt.get(from) ?? 0)) > promptMs,
+      isCalled: true,
       ...{ rounds: 1, gapMs: 0, periodMs: 0, idleGapMs: 0 },
     };
     const gapMs = msOf(receivedAt - series.last.receivedAt);
+    series.isCalled &&= this.#system.plane
+      .inFlight()
+      .some(({ edge, purpose }) => edge.to === from && purpose === 'work');
     if (gapMs >= roundMs) {
       if (Math.abs(gapMs - series.gapMs) <= jitter * gapMs) series.periodMs = gapMs;
       series.gapMs = gapMs;
@@ -121,7 +130,9 @@ export class Periods {
   longestMs(ofCustomers: ReadonlySet<string>): number {
     return maxOf([
       0,
-      ...this.#series.values().map(({ signature, periodMs }) => (ofCustomers.has(signature) ? 0 : periodMs)),
+      ...this.#series
+        .values()
+        .map(({ signature, periodMs, isCalled }) => (isCalled || ofCustomers.has(signature) ? 0 : periodMs)),
     ]);
   }
 
