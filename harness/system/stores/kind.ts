@@ -66,8 +66,9 @@ export interface Pool {
 export interface OtherLogin {
   readonly database?: string;
   readonly asRoot?: boolean;
-  /** PostgreSQL: for how long the pool uses a connection again. Absent: without a limit. */
+  /** PostgreSQL: for how long the pool uses a connection again, and keeps an idle one. Absent: without a limit. */
   readonly reuseMs?: number;
+  readonly idleMs?: number;
 }
 
 /** One store of a running system, for its reader. */

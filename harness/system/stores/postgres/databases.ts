@@ -1,14 +1,19 @@
 /** Reads all databases of one server of PostgreSQL. Each look lists them anew, since services make and drop them. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { StorePlace } from '../kind.ts';
 import { type Query, queryOf } from '../sql.ts';
 import { type Saved, type Snapshot, type StoreReader, together } from '../state.ts';
 import { postgresReader } from './reader.ts';
 
 /**
- * DROP DATABASE and CREATE DATABASE … TEMPLATE wait 5 s for other sessions to leave, and then fail. So the harness
- * keeps no connection for long.
+ * DROP DATABASE and CREATE DATABASE … TEMPLATE wait 5 s for other sessions to leave, and then fail. But a new session
+ * costs the server more than many looks. So the sessions of looks end when they are idle, and no look begins while such
+ * a statement waits. Those for the whole server, which ask for that, end after a second in any case.
  */
-const reuseMs = 1000;
+const sessions = { serverWaitsMs: 5000, idleMs: 2500, reuseMs: 1000, askMs: 100 };
+
+const isChangingQuery = `select from pg_locks
+  where classid = 'pg_database'::regclass and mode in ('AccessExclusiveLock', 'ShareLock') limit 1`;
 
 /** A server may have more databases than connections. Beyond so many, a look connects and leaves at once. */
 const connectedMax = 8;
@@ -23,7 +28,7 @@ interface Database {
 }
 
 /** For what concerns the whole server. */
-export const serverQueryOf = (place: StorePlace): Query => queryOf(place, { reuseMs });
+export const serverQueryOf = (place: StorePlace): Query => queryOf(place, { reuseMs: sessions.reuseMs });
 
 export function databasesReader(place: StorePlace): StoreReader {
   const query = serverQueryOf(place);
@@ -34,12 +39,14 @@ export function databasesReader(place: StorePlace): StoreReader {
   const unaged = new Set<string>();
 
   async function list(): Promise<readonly Database[]> {
+    const until = performance.now() + sessions.serverWaitsMs;
+    while (performance.now() < until && (await query(isChangingQuery)).length > 0) await sleep(sessions.askMs);
     const listed = new Map<string, Database>();
     for (const { oid, datname, is_usual } of await query(databasesQuery)) {
       const name = String(datname);
       const id = `${oid} ${name}`;
       const prefix = `${place.prefix}${is_usual ? '' : `${name}.`}`;
-      const login = { database: name, reuseMs: listed.size < connectedMax ? reuseMs : 0 };
+      const login = { database: name, idleMs: listed.size < connectedMax ? sessions.idleMs : 0 };
       listed.set(id, known.get(id) ?? { name, reader: postgresReader({ ...place, prefix }, login) });
     }
     known = listed;

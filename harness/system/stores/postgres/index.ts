@@ -8,10 +8,10 @@ import { describeServer } from './server.ts';
 /** Of all databases, and for locks of any kind. */
 const waiters = 'select from pg_locks where not granted limit 1';
 
-function lifetimeOf({ reuseMs }: OtherLogin): pg.PoolConfig {
-  if (reuseMs === undefined) return {};
+function lifetimeOf({ reuseMs, idleMs = reuseMs }: OtherLogin): pg.PoolConfig {
+  if (idleMs === undefined) return {};
   // Old versions of pg know only the idle timeout.
-  return reuseMs === 0 ? { maxUses: 1 } : { maxLifetimeSeconds: reuseMs / 1000, idleTimeoutMillis: reuseMs };
+  return idleMs === 0 ? { maxUses: 1 } : { maxLifetimeSeconds: (reuseMs ?? 0) / 1000, idleTimeoutMillis: idleMs };
 }
 
 export const postgres: StoreKind = {
