@@ -4,6 +4,8 @@
  */
 import { breaksPromise, type Ending, verdictOfEnding, wouldBeInvalid } from '../../../core/evidence/exploration.ts';
 import { defined } from '../../../core/util/defined.ts';
+import { maxOf } from '../../../core/util/extremes.ts';
+import { msOf } from '../../../core/util/nanoseconds.ts';
 import { hasSlowRepair, mayBeRepaired, type SharedWait, suspectsIn, timersMsIn, waitIn } from './absences.ts';
 import { type Times, timeIn } from './budget.ts';
 import { crowdRepeat, type DueGroup, groupAround } from './crowds.ts';
@@ -48,7 +50,8 @@ export interface DueTry extends NextTry {
 
 export type Due = DueTry | DueGroup | Fact<'end of trials'> | Check | SharedWait;
 
-const uncheckedMsMax = 90_000;
+/** Interim checks come at most so often, and take at most this share of a lane's time. */
+const interim = { everyMs: 90_000, share: 1 / 40 };
 
 /** `undefined`: the exploration is over. */
 export function next(lane: Log, policy: Policy): Due | undefined {
@@ -174,6 +177,9 @@ function underLoad(lane: Log, trials: readonly TrialState[], policy: Policy): Du
 /** `--resume` skips only the trials that such a check has followed, and a run may be stopped at any time. */
 function interimCheck(lane: Log): Due | undefined {
   const checkedAtMs = checksOf(lane, 'as before').at(-1)?.atMs ?? -1;
+  const { customers = [] } = entriesOf(lane, 'crowded').findLast(({ faults }) => faults.length === 0) ?? {};
+  const costMs = maxOf([0, ...customers.map(({ from, to }) => msOf(to - from))]);
+  const uncheckedMsMax = Math.max(interim.everyMs, costMs / interim.share);
   const first = entriesOf(lane, 'tried').find(({ atMs }) => atMs > checkedAtMs);
   const isDue = first !== undefined && (lane.at(-1)?.atMs ?? 0) - first.atMs > uncheckedMsMax;
   return isDue ? { is: 'as before', isLast: false, isInterim: true } : undefined;
