@@ -75,6 +75,13 @@ it.each([
   expect(explorationOf([...laneWith({ isRequired: true }), ...entries]).trials[0]?.suspects).toEqual(expected);
 });
 
+it('asks nothing about a column that has varied, once a takeover has shown it to be a token', () => {
+  const question = { is: 'question', atMs: 0, name: 'orders.token', text: 'it varies' } as const;
+  const asked = (...names: string[]) =>
+    explorationOf([...laneWith({ isRequired: true }), question, { is: 'bookkeeping', atMs: 0, names }]).questions;
+  expect([asked('orders.owner'), asked('orders.token')]).toMatchObject([[{ name: 'orders.token' }], []]);
+});
+
 it('asks nothing about a late change of what another lane has shown to be bookkeeping', () => {
   const late = { is: 'late', change: 'lease changed token=+1', table: 'lease', name: 'lease.token' };
   const lane = [...laneWith({ isRequired: true }), late, { is: 'checked', check: { is: 'horizon' } }] as Log;

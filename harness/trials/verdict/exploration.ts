@@ -56,7 +56,7 @@ export function explorationOf(log: Log): Exploration {
   // A takeover may come by itself, before any trial has shown which columns hold its token.
   const bookkeeping = entriesOf(log, 'bookkeeping').flatMap(({ names }) => names);
   const lateRemarks = late.flatMap((one) => one.remarks);
-  const remarks = [...log, ...lateRemarks.filter((one) => one.is !== 'question' || !bookkeeping.includes(one.name))];
+  const remarks = [...log, ...lateRemarks].filter((one) => one.is !== 'question' || !bookkeeping.includes(one.name));
   const textsOf = (kind: 'doubt' | 'notice'): readonly string[] =>
     remarks.flatMap((one) => (one.is === kind ? one.text : []));
   const untriedRaces = states.flat().filter((one) => wasApart(one) && one.trial.isRequired);
