@@ -51,7 +51,7 @@ export async function openChecks(
     }
   };
   const check = async (): Promise<CheckOutcome> => {
-    const ledger = await activity.whileReading(readLedger);
+    const ledger = await activity.ownReads.during(readLedger);
     const history = [...recorder.operations];
     const evidence: RunEvidence = {
       ...before,

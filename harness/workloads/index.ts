@@ -44,10 +44,11 @@ export type {
 } from './journeys/definition.ts';
 export { keepTrying } from './journeys/host/attempts.ts';
 export { saidIn } from './journeys/host/http.ts';
-export { type Actor, JourneyHost } from './journeys/host/index.ts';
+export { JourneyHost } from './journeys/host/index.ts';
 export { frozen, type KeptRead } from './journeys/host/kept-reads.ts';
 export { type Performance, toldIn } from './journeys/host/performance.ts';
 export { watchPublished } from './journeys/host/published.ts';
+export type { Actor } from './journeys/host/race.ts';
 export { type Entrance, Routes } from './journeys/host/routes.ts';
 export {
   type Attempted,

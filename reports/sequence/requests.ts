@@ -1,16 +1,19 @@
-/** Finds the requests that belong to a subject, and its calls of stand-ins. */
+/**
+ * Finds the requests that belong to a subject: those that name it, then those of the same transactions and messages,
+ * and last those that only their time connects with it. The file of the traffic is large, so each pass first tests the
+ * text of a line, and parses only those that may belong.
+ */
 
-import { createHash } from 'node:crypto';
 import path from 'node:path';
 import type { TrafficRecord } from '../../core/evidence/index.ts';
 import type { Subject } from '../../core/evidence/journeys.ts';
-import { isMail } from '../../core/evidence/mails.ts';
 import type { StandInCall } from '../../core/evidence/stand-ins.ts';
-import { hasMask } from '../../core/secrets/index.ts';
 import { matchByTime } from './by-time.ts';
+import { findCalls, isRecordOf } from './calls.ts';
+import { carrierOf } from './carrier.ts';
 import { hasFailed, isHit } from './fate.ts';
 import { matchByJob } from './jobs.ts';
-import { eachLine, inJson, isAloneAt, isSmallNumber, mentionOf, parseLine } from './search.ts';
+import { eachLine, inJson, isAloneAt, parseLine } from './search.ts';
 import type { StorySources } from './story.ts';
 
 /** Of requests that no fault hit. As many again of those that one did. */
@@ -29,77 +32,117 @@ export interface FoundRequests {
   readonly omitted: number;
 }
 
-export async function findRequests(
-  { runDirectory, cited = [], retell = (record) => record }: StorySources,
-  subject: Subject,
-): Promise<FoundRequests> {
-  const calls = await findCalls(runDirectory, subject);
-  const records: TrafficRecord[] = [];
-  const seen = new Set<number>();
-  const transactionsOfOthers = new Set<string | undefined>();
-  const search = (mayBelong: (line: string) => boolean, belongs: (record: TrafficRecord) => boolean): Promise<void> =>
-    eachLine(path.join(runDirectory, 'traffic.jsonl'), (line) => {
+export async function findRequests(sources: StorySources, subject: Subject): Promise<FoundRequests> {
+  const calls = await findCalls(sources.runDirectory, subject);
+  const search = new Search(sources, subject);
+  await search.addNamed(calls);
+  const nearby = await search.addRelated();
+  const own = search.withoutTransactionsOfOthers();
+  const byTime = subject.underLoad
+    ? new Set(matchByJob(own, await readAround(sources.runDirectory, own), subject))
+    : matchByTime(own, subject.alone === undefined ? nearby : []);
+  const polls = emptyPolls(search.withoutAnyName());
+  const kept = withoutEmptyTransactions([...own.filter((record) => !polls.has(record)), ...byTime]);
+  return { records: kept.sort((a, b) => a.receivedAt - b.receivedAt), byTime, calls, omitted: search.omitted };
+}
+
+class Search {
+  readonly #sources: StorySources;
+  readonly #subject: Subject;
+  readonly #carriesId: (record: TrafficRecord) => boolean;
+  /** The ids of the requests that a checker has cited. */
+  readonly #cited: ReadonlySet<number>;
+  /** The ids of all that were found, also of those beyond `keptMax`. */
+  readonly #found = new Set<number>();
+  readonly #kept: TrafficRecord[] = [];
+  readonly #transactionsOfOthers = new Set<string | undefined>();
+
+  constructor(sources: StorySources, subject: Subject) {
+    this.#sources = sources;
+    this.#subject = subject;
+    this.#carriesId = carrierOf(subject);
+    this.#cited = new Set(sources.cited);
+  }
+
+  get omitted(): number {
+    return this.#found.size - this.#kept.length;
+  }
+
+  /** Those with an id of the subject, those that are known to be its own, and all while it was the only customer. */
+  async addNamed(calls: readonly StandInCall[]): Promise<void> {
+    const subject = this.#subject;
+    const hints = inJson(
+      [subject.journey ?? [], subject.words, ...new Set(calls.map(({ standIn }) => standIn))].flat(),
+    );
+    const arrivals = new Set(subject.arrivals);
+    const isKnown = (id: number, receivedAt: number): boolean =>
+      this.#cited.has(id) || arrivals.has(receivedAt) || isAloneAt(subject, receivedAt);
+    await this.#add(
+      (line) =>
+        hints.test(line) ||
+        isKnown(numberIn(line, '"id":'), numberIn(line, '"receivedAt":')) ||
+        isAloneAt(subject, numberIn(line, '"endedAt":')),
+      (record) =>
+        this.#carriesId(record) ||
+        isKnown(record.id, record.receivedAt) ||
+        // A long poll begins before the journey.
+        (isHit(record) && isAloneAt(subject, record.endedAt)) ||
+        calls.some((call) => isRecordOf(call, record)),
+    );
+  }
+
+  /**
+   * A transaction begins before its first id shows, and an acknowledgement names only its message. Resolves with the
+   * other requests of the same seconds, or with none if they are too many.
+   */
+  async addRelated(): Promise<readonly TrafficRecord[]> {
+    const transactions = new Set(this.#kept.flatMap(({ transaction }) => transaction ?? []));
+    const delivered = new Set(this.#kept.flatMap(({ messages = [] }) => messages));
+    const hints = inJson([...transactions, ...delivered]);
+    const seconds = new Set(
+      this.#kept.flatMap(({ receivedAt }) => [-1, 0, 1].map((step) => secondOf(receivedAt) + step)),
+    );
+    const isRelated = ({ transaction = '', purpose, messages = [] }: TrafficRecord): boolean =>
+      transactions.has(transaction) || (purpose !== 'delivery' && messages.some((one) => delivered.has(one)));
+    const nearby: TrafficRecord[] = [];
+    await this.#add(
+      (line) => hints.test(line) || seconds.has(secondOf(numberIn(line, '"receivedAt":'))),
+      (record) => {
+        if (isRelated(record)) return true;
+        if (nearby.length < nearbyMax) nearby.push(record);
+        return false;
+      },
+    );
+    return nearby.length < nearbyMax ? nearby : [];
+  }
+
+  /** A transaction that has also this subject's id stays, as that of a batch. */
+  withoutTransactionsOfOthers(): readonly TrafficRecord[] {
+    const own = new Set(this.#kept.filter(this.#carriesId).map(({ transaction }) => transaction));
+    const ofOthers = this.#transactionsOfOthers.difference(own);
+    return this.#kept.filter(({ transaction }) => !ofOthers.has(transaction));
+  }
+
+  /** Those that neither have an id of the subject, nor were cited. */
+  withoutAnyName(): readonly TrafficRecord[] {
+    return this.#kept.filter((record) => !this.#carriesId(record) && !this.#cited.has(record.id));
+  }
+
+  #add(mayBelong: (line: string) => boolean, belongs: (record: TrafficRecord) => boolean): Promise<void> {
+    const { runDirectory, retell = (record) => record } = this.#sources;
+    return eachLine(path.join(runDirectory, 'traffic.jsonl'), (line) => {
       const record = mayBelong(line) ? (parseLine(line) as TrafficRecord | undefined) : undefined;
-      if (record === undefined || seen.has(record.id) || isBackground(record) || !belongs(record)) return;
-      if (isOfOthers(record, subject)) {
-        if (record.transaction !== undefined) transactionsOfOthers.add(record.transaction);
+      if (record === undefined || this.#found.has(record.id) || isBackground(record) || !belongs(record)) return;
+      if (isOfOthers(record, this.#subject)) {
+        if (record.transaction !== undefined) this.#transactionsOfOthers.add(record.transaction);
         return;
       }
       const told = retell(record);
       if (told === undefined) return;
-      seen.add(record.id);
-      if (records.length < keptMax * (record.faults.length > 0 ? 2 : 1)) records.push(told);
+      this.#found.add(record.id);
+      if (this.#kept.length < keptMax * (record.faults.length > 0 ? 2 : 1)) this.#kept.push(told);
     });
-
-  const hints = inJson([subject.journey ?? [], subject.words, ...new Set(calls.map(({ standIn }) => standIn))].flat());
-  const citedIds = new Set(cited);
-  const arrivals = new Set(subject.arrivals);
-  const isNamed = (line: string): boolean =>
-    citedIds.has(numberIn(line, '"id":')) ||
-    arrivals.has(numberIn(line, '"receivedAt":')) ||
-    ['"receivedAt":', '"endedAt":'].some((label) => isAloneAt(subject, numberIn(line, label)));
-  const carries = carrierOf(subject);
-  await search(
-    (line) => hints.test(line) || isNamed(line),
-    (record) =>
-      carries(record) ||
-      citedIds.has(record.id) ||
-      arrivals.has(record.receivedAt) ||
-      isAloneAt(subject, record.receivedAt) ||
-      // A long poll begins before the journey.
-      (isHit(record) && isAloneAt(subject, record.endedAt)) ||
-      calls.some((call) => isRecordOf(call, record)),
-  );
-
-  // A transaction begins before its first id shows, so this needs a second pass.
-  const transactions = new Set(records.flatMap(({ transaction }) => transaction ?? []));
-  const delivered = new Set(records.flatMap(({ messages = [] }) => messages));
-  const related = inJson([...transactions, ...delivered]);
-  const seconds = new Set(records.flatMap(({ receivedAt }) => [-1, 0, 1].map((step) => secondOf(receivedAt) + step)));
-  const nearby: TrafficRecord[] = [];
-  await search(
-    (line) => related.test(line) || seconds.has(secondOf(numberIn(line, '"receivedAt":'))),
-    (record) => {
-      const { transaction = '', purpose, messages = [] } = record;
-      if (transactions.has(transaction) || (purpose !== 'delivery' && messages.some((one) => delivered.has(one))))
-        return true;
-      if (nearby.length < nearbyMax) nearby.push(record);
-      return false;
-    },
-  );
-  for (const { transaction } of records.filter(carries)) transactionsOfOthers.delete(transaction);
-  const own = records.filter(({ transaction }) => !transactionsOfOthers.has(transaction));
-  const byTime = subject.underLoad
-    ? new Set(matchByJob(own, await readAround(runDirectory, own), subject))
-    : matchByTime(own, subject.alone === undefined && nearby.length < nearbyMax ? nearby : []);
-  const polls = emptyPolls(records.filter((record) => !carries(record) && !citedIds.has(record.id)));
-  const kept = withoutEmptyTransactions([...own.filter((record) => !polls.has(record)), ...byTime]);
-  return {
-    records: kept.sort((a, b) => a.receivedAt - b.receivedAt),
-    byTime,
-    calls,
-    omitted: seen.size - records.length,
-  };
+  }
 }
 
 /** All other requests in the time of these, with the idle polls, which tell where a job ends. */
@@ -132,28 +175,6 @@ function isBackground({ from, purpose, faults }: TrafficRecord): boolean {
   return from === 'harness' || ((purpose === 'idle' || purpose === 'setup') && faults.length === 0);
 }
 
-function carrierOf(subject: Subject): (record: TrafficRecord) => boolean {
-  const mention = mentionOf(subject);
-  // A small number among `ids` may be the sequence of another's message, and in SQL a quantity or a limit.
-  const distinct = mentionOf({ words: subject.words.filter((word) => !isSmallNumber(word)) });
-  return ({ protocol, journeys = [], path: asked, key, step, idempotencyKey, ids = [], returned = [] }) => {
-    // A worker's claim has the id only in its response.
-    if (subject.underLoad && returned.length === 1 && returned[0] === subject.journey) return true;
-    const named = protocol === 'postgres' || protocol === 'mysql' ? idsInSql(asked) : [asked];
-    return (
-      mention.test([...journeys, ...named, key, step, idempotencyKey].join(' ')) ||
-      distinct.test([asked, ...ids].join(' '))
-    );
-  };
-}
-
-/** The numbers in columns whose names end in `id`. A UUID may begin like one. */
-function idsInSql(sql: string): readonly string[] {
-  const [, columns = '', values = ''] = /\(([^()]*)\)\s*values\s*\(([^)]*)/i.exec(sql) ?? [];
-  const inserted = columns.split(',').map((column, at) => `${column}=${values.split(',')[at]}`);
-  return [sql, ...inserted].join(' ').match(/id["`]?\s*=\s*'?\d+(?![\w-])/gi) ?? [];
-}
-
 /** The proxy knows only some polls, such as SKIP LOCKED. Others show as a read that keeps getting the same response. */
 function emptyPolls(records: readonly TrafficRecord[]): ReadonlySet<TrafficRecord> {
   const reads = records.filter(
@@ -171,34 +192,4 @@ function withoutEmptyTransactions(records: readonly TrafficRecord[]): TrafficRec
     faults.length > 0 || !/^(?:BEGIN|START|COMMIT|ROLLBACK)(?: TRANSACTION)?$/.test(name);
   const filled = new Set(records.filter(hasContent).map(({ transaction }) => transaction));
   return records.filter(({ transaction }) => transaction === undefined || filled.has(transaction));
-}
-
-async function findCalls(runDirectory: string, subject: Subject): Promise<readonly StandInCall[]> {
-  const mention = mentionOf(subject);
-  const calls: StandInCall[] = [];
-  await eachLine(path.join(runDirectory, 'stand-ins.jsonl'), (line) => {
-    const call = parseLine(line) as StandInCall | undefined;
-    if (call === undefined || calls.length >= keptMax) return;
-    const headers = Object.values({ ...call.headers, 'content-length': '' });
-    if (isAloneAt(subject, call.at) || mention.test([call.id, call.path, call.body, ...headers].join(' ')))
-      calls.push(call);
-  });
-  return calls;
-}
-
-/** The two files share no id. Under load many calls overlap in time, so the bodies must be the same too. */
-export function isRecordOf(call: StandInCall, record: TrafficRecord): boolean {
-  const { to, method, receivedAt, endedAt, requestDigest } = record;
-  if (call.at < receivedAt || call.at > endedAt) return false;
-  // A mail's call names the role of a node that got it, and has no body as it was sent.
-  if (isMail(call)) return record.protocol === 'smtp' && record.path === call.path;
-  if (to !== call.standIn || method !== call.method) return false;
-  if (record.path.split('?')[0] !== call.path.split('?')[0]) return false;
-  if (record.idempotencyKey !== undefined && !Object.values(call.headers).includes(record.idempotencyKey)) return false;
-  // The digest is that of the body as it was sent.
-  if (hasMask(call.body)) return true;
-  return createHash('sha256')
-    .update(call.body)
-    .digest('hex')
-    .startsWith(requestDigest ?? '');
 }

@@ -31,7 +31,7 @@ export async function changesBy(
 ): Promise<readonly Change[]> {
   const { activity } = instance.system.settler;
   progress?.show("repeating the journey's reads");
-  await activity.learnEchoes(async () => {
+  await activity.ownReads.learnEchoes(async () => {
     await instance.seams.without(read);
     activity.markChanged();
     await awaitCalm(instance, learningCalmMs.warm, { mayBeReadOnly: true });
@@ -77,7 +77,7 @@ export async function learnReadEffects(
     else changed.push(...changes);
     if (Math.min(...tookMs) > slowMs) usual.leaveOut(name, unanswered.slowly);
   }
-  if (settler.activity.hasOwnReads && customers.some(({ visit }) => visit.check !== undefined))
+  if (settler.activity.ownReads.haveHappened && customers.some(({ visit }) => visit.check !== undefined))
     changed.push(...(await twice(async ({ visit }) => visit.check?.())));
   for (const name of changed.flatMap(namesOf)) usual.changed.add(name);
 

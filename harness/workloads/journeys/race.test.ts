@@ -1,7 +1,7 @@
 /** `t.race`, through the real performer and host, against a server that keeps sessions in a cookie. */
 import { describe, expect, it } from 'vitest';
 import type { Journey, RunContext } from './definition.ts';
-import type { Manner } from './host/index.ts';
+import type { Manner } from './host/manner.ts';
 import { performerOf, serve } from './test-support/index.ts';
 
 /** `/as/NAME` signs in. Every response is `NODE NAME`, with the name that the request's cookie had. */

@@ -19,9 +19,9 @@ export async function readBack(context: AttemptContext, attempt: Attempt, outcom
   if (usual === undefined || visit.reads === undefined || seen.busy !== undefined) return outcome;
   const isJudged = (missed ?? mistake) === undefined && compared.told !== 'another answer';
   if (!isJudged || usual.requestsOf(visit.reads).size === 0) return outcome;
-  const { changesWhileReading } = activity;
+  const changesBefore = activity.ownReads.changes;
   const readings = await readUntilLasting(context, attempt, outcome, usual, visit.reads);
-  const hasCausedWork = activity.changesWhileReading > changesWhileReading;
+  const hasCausedWork = activity.ownReads.changes > changesBefore;
   if (hasCausedWork) activity.markChanged();
   const mayHaveChanged = hasCausedWork || usual.changed.size > 0;
   const late = mayHaveChanged ? await changesAfter(context, usual, attempt) : [];
@@ -43,7 +43,7 @@ export async function readOddly(
 ): Promise<{ readonly odd: readonly JudgedCustomer[]; readonly late: readonly LateChange<Attempt>[] }> {
   const { instance, oracle } = context;
   const { activity } = instance.system.settler;
-  const { changesWhileReading } = activity;
+  const changesBefore = activity.ownReads.changes;
   const learned = customers[0]?.customer.learned;
   const usual = learned?.reads?.usual;
   if (learned === undefined || usual === undefined || usual.names.length === 0) return { odd: [], late: [] };
@@ -55,7 +55,7 @@ export async function readOddly(
     const readBack = readings && { reads: usual.compare(readings), hasAged: false };
     if (readBack === undefined || oracle.assess({ ...one.seen, readBack }).oddReads?.length) odd.push(one);
   }
-  const hasCausedWork = activity.changesWhileReading > changesWhileReading;
+  const hasCausedWork = activity.ownReads.changes > changesBefore;
   if (hasCausedWork) activity.markChanged();
   const control = { purpose: 'control', learned, retries: false } as const;
   return { odd, late: hasCausedWork || usual.changed.size > 0 ? await changesAfter(context, usual, control) : [] };
@@ -114,7 +114,7 @@ async function changesAfter(
   attempt: Attempt,
 ): Promise<readonly LateChange<Attempt>[]> {
   const { settler, clock } = instance.system;
-  await settler.activity.outlastEchoes();
+  await settler.activity.ownReads.outlastEchoes();
   await instance.settle();
   const changes = await changeLog.take();
   return changes

@@ -12,7 +12,7 @@ import { createRemarks } from '../../../runs/remarks.ts';
 import { startAllNodes } from '../../../runs/settle/start-all-nodes.ts';
 import { type Clock, Settler } from '../../../runs/stage/settle.ts';
 import { together } from '../../../system/stores/state.ts';
-import type { Actor } from '../../../workloads/journeys/host/index.ts';
+import type { Actor } from '../../../workloads/journeys/host/race.ts';
 import { Activity } from '../../../workloads/journeys/quiet/index.ts';
 import { carrying, createBackends } from './backends.ts';
 import { type Blueprint, horizonMs } from './blueprints.ts';

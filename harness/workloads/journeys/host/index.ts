@@ -1,7 +1,7 @@
 /** Performs journeys on the side of the harness. See `../messages.ts`. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { idLengths, type JourneyRecord, journeyHeader } from '../../../../core/evidence/journeys.ts';
-import { isRead, type ToldStep } from '../../../../core/evidence/steps.ts';
+import { isRead } from '../../../../core/evidence/steps.ts';
 import type { Recorder } from '../../../../core/history/index.ts';
 import type { Remote } from '../../../../core/util/channel.ts';
 import { messageOf } from '../../../../core/util/message-of.ts';
@@ -13,7 +13,9 @@ import { type Attempts, keepTrying } from './attempts.ts';
 import { ExpectedErrors } from './expected-errors.ts';
 import { HttpClient, judgedAsGraphql } from './http.ts';
 import { frozen } from './kept-reads.ts';
-import { type Browser, type Performance, type RecordStep, stepRecorder, toldIn } from './performance.ts';
+import type { Manner } from './manner.ts';
+import { type Browser, type Performance, type RecordStep, stepRecorder } from './performance.ts';
+import { prepareActors } from './race.ts';
 import type { Routes } from './routes.ts';
 
 export interface HostOptions {
@@ -28,31 +30,10 @@ export interface HostOptions {
   readonly deadlineMs: number;
 }
 
-export interface Manner {
-  /** Under load, faults can't wait for one journey. `withoutFaults` then only goes past the clients' proxies. */
-  readonly isUnderLoad?: boolean;
-  /** Is awaited at the end of `withoutFaults`, for the work that follows a response. */
-  readonly afterSpared?: () => Promise<unknown>;
-  /** `false`: the customer gives up at the first attempt without an answer. */
-  readonly retries?: boolean;
-  /** No fault has hit so far, so the errors of GraphQL that it gets are ones that it expects. */
-  isFaultFree?(): boolean;
-  /** For one attempt of a step, in place of the host's. */
-  readonly deadlineMs?: number;
-  /** A step was answered at its first attempt, after this time. */
-  onAnswer?(ms: number): void;
-  /** Its reads are kept, to be sent again. */
-  readonly keepsReads?: boolean;
-  beforeStep?(name: string, journey: Performance): Promise<void>;
-  onNoAnswer?(): void;
-  /** Directs its race. Absent: both actors begin at once. */
-  race?(actors: readonly [Actor, Actor]): Promise<unknown>;
-}
-
-export interface Actor {
-  readonly name: string;
-  /** Resolves with its steps, once it has ended. */
-  act(): Promise<readonly ToldStep[]>;
+interface Running extends Manner {
+  /** Makes it fail at once. */
+  end(reason: string): void;
+  readonly over: Promise<void>;
 }
 
 const stillAlone = Number.MAX_SAFE_INTEGER;
@@ -60,7 +41,7 @@ const stillAlone = Number.MAX_SAFE_INTEGER;
 export class JourneyHost implements Host {
   /** By key, in the order in which they began. */
   readonly performed = new Map<string, Performance>();
-  readonly #running = new Map<Performance, Manner & { end(reason: string): void; over: Promise<void> }>();
+  readonly #running = new Map<Performance, Running>();
   readonly #options: HostOptions;
   readonly #http = new HttpClient();
   readonly #expectedErrors = new ExpectedErrors();
@@ -84,50 +65,66 @@ export class JourneyHost implements Host {
 
   /** Resolves once `run` and all its steps have ended, however they did. */
   async perform(outline: JourneyOutline, manner: Manner = {}): Promise<Performance> {
-    const { performer, idPrefix, now, activity } = this.#options;
+    const journey = this.#begin(outline, manner);
+    const ended = await this.#run(journey, manner);
+    await Promise.allSettled([...journey.open.values()].map(({ result }) => result));
+    this.#options.activity.markChanged();
+    const ok = ended.thrown === undefined && journey.steps.every(({ outcome }) => outcome === 'ok');
+    Object.assign(journey.record, ended, { ok });
+    return journey;
+  }
+
+  #begin(outline: JourneyOutline, { keepsReads, isUnderLoad }: Manner): Performance {
+    const { idPrefix, now } = this.#options;
     const position = this.performed.size;
     const key = idPrefix + position.toString(36).padStart(idLengths.key - idLengths.prefix, '0');
-    const record: Performance['record'] = { name: outline.name, key, ok: false, words: [] };
     const journey: Performance = {
       outline,
-      record,
+      record: { name: outline.name, key, ok: false, words: [] },
       beganAt: now(),
       steps: [],
       said: new Map(),
       repeatable: new Set(),
       open: new Map(),
-      reads: manner.keepsReads ? [] : undefined,
+      reads: keepsReads ? [] : undefined,
       position,
       spared: 0,
       retryMs: 0,
     };
     this.otherCustomerAt(now());
-    for (const other of manner.isUnderLoad ? [] : this.#running.keys()) delete other.record.alone;
-    if (!manner.isUnderLoad && !this.isRunning) record.alone = { from: now(), to: stillAlone };
+    // A request without an id belongs to a journey only while no other one runs.
+    if (!isUnderLoad) {
+      for (const other of this.#running.keys()) delete other.record.alone;
+      if (!this.isRunning) journey.record.alone = { from: now(), to: stillAlone };
+    }
     this.#latest = journey;
     this.performed.set(key, journey);
-    let timer: NodeJS.Timeout | undefined;
+    return journey;
+  }
+
+  /** Resolves once its `run` has ended, has taken too long, or was interrupted. */
+  async #run(journey: Performance, manner: Manner): Promise<Partial<JourneyRecord>> {
+    const { outline, record } = journey;
+    const ending = Promise.withResolvers<Partial<JourneyRecord>>();
     const over = Promise.withResolvers<void>();
-    const ended = await new Promise<Partial<JourneyRecord>>((resolve) => {
-      const end = (message: string): void => {
-        resolve({ thrown: { is: 'error', message } });
-        for (const step of journey.open.values()) step.giveUp(message);
-      };
-      const tooLong = `it did not end within ${outline.timeoutMs / 1000} s; if it needs longer, set its \`timeout\``;
-      timer = setTimeout(() => {
-        timer = setTimeout(end, journey.retryMs, tooLong);
-      }, outline.timeoutMs);
-      this.#running.set(journey, { ...manner, end, over: over.promise });
-      performer('run', outline.handle, key).then(resolve, (error: unknown) => end(messageOf(error)));
-    });
+    const end = (message: string): void => {
+      ending.resolve({ thrown: { is: 'error', message } });
+      for (const step of journey.open.values()) step.giveUp(message);
+    };
+    const tooLong = `it did not end within ${outline.timeoutMs / 1000} s; if it needs longer, set its \`timeout\``;
+    // The time for the retries of a step comes on top, and is known only by then.
+    let timer = setTimeout(() => {
+      timer = setTimeout(end, journey.retryMs, tooLong);
+    }, outline.timeoutMs);
+    this.#running.set(journey, { ...manner, end, over: over.promise });
+    this.#options
+      .performer('run', outline.handle, record.key)
+      .then(ending.resolve, (error: unknown) => end(messageOf(error)));
+    const ended = await ending.promise;
     clearTimeout(timer);
     over.resolve();
     this.#running.delete(journey);
-    await Promise.allSettled([...journey.open.values()].map(({ result }) => result));
-    activity.markChanged();
-    const ok = ended.thrown === undefined && journey.steps.every(({ outcome }) => outcome === 'ok');
-    Object.assign(record, ended, { ok });
-    return journey;
+    return ended;
   }
 
   /** From then on, what carries no id no longer counts as the latest journey's. */
@@ -184,31 +181,9 @@ export class JourneyHost implements Host {
 
   async race(key: string, names: readonly [string, string]): Promise<void> {
     const journey = this.#current(key);
-    // With replicas, each actor talks to another one, so that a lock in one process doesn't hide the race.
-    const browserOf = (at: number): Browser =>
-      ({ position: journey.position + at, ...(journey.jar && { jar: journey.jar.cloneSync() }) }) as Browser;
-    journey.actors = new Map(names.map((name, at) => [name, browserOf(at)]));
-    const over = this.#running.get(journey)?.over;
-    for (const name of names)
-      if (
-        (await Promise.race([
-          this.#options.performer('prepareActor', key, name),
-          over ?? new Promise(() => undefined),
-        ])) !== true
-      )
-        return;
-    // The steps of a set-up only have the cookies of their actor.
-    for (const step of journey.steps) Reflect.deleteProperty(step, 'actor');
-    const actorOf = (name: string): Actor => ({
-      name,
-      act: async () => {
-        // One that waits for the other never ends in a serial order. The journey's time-out ends it then.
-        await Promise.race([this.#options.performer('act', key, name), over]);
-        return toldIn(journey).filter(({ actor }) => actor === name);
-      },
-    });
-    const actors = [actorOf(names[0]), actorOf(names[1])] as const;
-    await (this.#running.get(journey)?.race?.(actors) ?? Promise.all(actors.map(({ act }) => act())));
+    const { over, race } = this.#running.get(journey) as Running;
+    const actors = await prepareActors(journey, names, this.#options.performer, over);
+    if (actors !== undefined) await (race?.(actors) ?? Promise.all(actors.map(({ act }) => act())));
   }
 
   giveUp({ key, step }: StepOrder): void {
@@ -218,7 +193,7 @@ export class JourneyHost implements Host {
   read(key: string, request: HttpRequest, retryMs: number): Promise<Attempted> {
     const { activity, deadlineMs } = this.#options;
     const send = this.#sender(this.performed.get(key) ?? this.#ofCheckAll, request, 'direct');
-    return activity.whileReading(() => keepTrying(send, { retryMs, deadlineMs }).result);
+    return activity.ownReads.during(() => keepTrying(send, { retryMs, deadlineMs }).result);
   }
 
   query(query: StoreQuery): Promise<unknown> {
@@ -242,6 +217,7 @@ export class JourneyHost implements Host {
     throw new Error(`a step of ${journey?.record.name} began after its \`run\` had ended; is an await missing?`);
   }
 
+  /** One attempt of a request. After a refused connection, the next goes to another node. */
   #sender(session: Browser, request: HttpRequest, way: 'direct' | 'proxied'): Attempt {
     const { routes } = this.#options;
     const originOf = (url: URL): string | undefined => routes.originOf(url, session.position, way);
@@ -253,6 +229,7 @@ export class JourneyHost implements Host {
     };
   }
 
+  /** Takes one step of a journey, with its retries, and records it. */
   async #take(
     journey: Performance,
     order: StepOrder,

@@ -10,6 +10,7 @@ import { clients } from '../../../../nemesis/index.ts';
 import type { ProxyPlane } from '../../../../proxy/index.ts';
 import { Background, edgeOf, isChange, longPollNs, requestName, type SeenRequest } from './background.ts';
 import { FormingGroups } from './forming-groups.ts';
+import { OwnReads } from './own-reads.ts';
 import type { WhichPollers } from './pollers.ts';
 import { Unfinished } from './unfinished.ts';
 
@@ -42,8 +43,6 @@ const calmNs = 150e6;
 /** Reads that go on for longer after the last change are a poller that has begun late. */
 const readsAloneNs = 2e9;
 const idleWatchMs = { least: 1200, most: 4000, step: 100 };
-/** A change that comes so soon after a read is learned as its echo. Later on, a busy machine may delay that. */
-const echoNs = { learned: 500e6, known: 1500e6 };
 const pollMs = 10;
 const pendingPollMs = 100;
 
@@ -52,29 +51,24 @@ const describe = (request: SeenRequest): string =>
 
 export class Activity {
   readonly background: Background;
+  readonly ownReads: OwnReads;
   readonly #options: ActivityOptions;
   readonly #unfinished: Unfinished;
   readonly #groups = new FormingGroups();
+  /** When the last request of work ended, also one that only read. */
   #workAt = 0;
   #changedAt = 0;
   /** Unlike `#changedAt`, this counts echoes, writes during the harness's own reads, and unreadable requests. */
   #writtenAt = 0;
   #lastChange: TrafficRecord | undefined;
-  #ownReads = 0;
-  #readAt: number | undefined;
-  #changesWhileReading = 0;
-  /**
-   * By `Background.keyOf`: the changes that follow a plain read, such as a line in a log of requests, with their delay.
-   */
-  readonly #echoes = new Map<string, number>();
-  #learnsEchoes = false;
-  #learnsOwnReads = false;
+  #isAskingForWork = false;
   /** When the pollers were first found to have come round after the last work. */
   readonly #polledAt: Record<WhichPollers, number> = { all: -1, fed: -1, opaque: -1 };
 
   constructor(options: ActivityOptions) {
     this.#options = options;
     this.background = new Background(options.roleOf, options.declared);
+    this.ownReads = new OwnReads(options);
     this.#unfinished = new Unfinished(options.plane.isConnected);
     options.plane.onTraffic((record) => this.#add(record));
   }
@@ -105,50 +99,14 @@ export class Activity {
     for (let ms = 0; ms < least || (ms < most && this.background.isUnsure); ms += step) await sleep(step);
     this.background.stopLearning(plane.inFlight());
     // To ask a service for its pending work makes it read, and that must not look like more work.
-    this.#learnsOwnReads = true;
+    this.#isAskingForWork = true;
     await pendingWork();
-    this.#learnsOwnReads = false;
+    this.#isAskingForWork = false;
   }
 
   /** Something has happened that no proxy saw, such as a restart. */
   markChanged(): void {
     this.#workAt = this.#changedAt = this.#options.now();
-  }
-
-  /** A read of a check can itself make a service write, to a session for example. That is no progress. */
-  async whileReading<Result>(read: () => Promise<Result>): Promise<Result> {
-    this.#ownReads += 1;
-    return read().finally(() => {
-      this.#ownReads -= 1;
-      this.#readAt = this.#options.now();
-    });
-  }
-
-  get hasOwnReads(): boolean {
-    return this.#readAt !== undefined;
-  }
-
-  /** How many requests have changed something during the harness's own reads, and were no known echo. */
-  get changesWhileReading(): number {
-    return this.#changesWhileReading;
-  }
-
-  /**
-   * `read` must do nothing but read in a calm system, and wait. The changes that follow its reads are no progress from
-   * then on. Otherwise a check that is asked again and again would keep the horizon from ever ending.
-   */
-  async learnEchoes(read: () => Promise<unknown>): Promise<void> {
-    this.#learnsEchoes = true;
-    await read().finally(() => {
-      this.#learnsEchoes = false;
-    });
-  }
-
-  /** Waits for the echoes of the last read: twice as long as they took while they were learned. */
-  async outlastEchoes(): Promise<void> {
-    const { now, sleep } = this.#options;
-    const leftNs = (this.#readAt ?? 0) + 2 * Math.max(0, ...this.#echoes.values()) - now();
-    if (leftNs > 0) await sleep(leftNs / 1e6);
   }
 
   /** Resolves with `undefined` once the system is quiet, or with what keeps it busy after `limitMs`. */
@@ -160,40 +118,43 @@ export class Activity {
     const { now, sleep, pendingWork } = this.#options;
     const until = now() + limitMs * 1e6;
     const polledAt = this.#polledAt.all;
-    const awaited = (): WhichPollers => (mayBeReadOnly && polledAt > this.#writtenAt ? 'opaque' : pollers);
+    const busyInTraffic = (): Busy | undefined => {
+      const isUnwritten = mayBeReadOnly && polledAt > this.#writtenAt;
+      return this.#havePollersComeRound(isUnwritten ? 'opaque' : pollers)
+        ? work(this.#openWork(clientsMayWait))
+        : this.ongoing;
+    };
     for (;;) {
-      const seen = this.#busyWith(clientsMayWait, awaited());
-      const busy = seen ?? work(await pendingWork()) ?? this.#busyWith(clientsMayWait, awaited());
+      const seen = busyInTraffic();
+      // New traffic may come while a service is asked.
+      const busy = seen ?? work(await pendingWork()) ?? busyInTraffic();
       if (busy === undefined || signal.aborted || now() >= until) return busy;
       if (seen === undefined) await whilePending?.();
       await sleep(seen === undefined ? pendingPollMs : pollMs);
     }
   }
 
-  #busyWith(clientsMayWait: boolean, pollers: WhichPollers): Busy | undefined {
+  /** Since the last work, and with a calm moment after that. */
+  #havePollersComeRound(pollers: WhichPollers): boolean {
+    const now = this.#options.now();
+    if (this.background.pollers.awaitsOne(pollers, this.#workAt, now)) return false;
+    if (this.#polledAt[pollers] < this.#workAt) this.#polledAt[pollers] = now;
+    // Even a poll without rows may be only the first of its round. What follows it tells whether there was work.
+    return now - this.#polledAt[pollers] >= calmNs;
+  }
+
+  /** In words: a consumer group that forms, a request without a response, or an open transaction or delivery. */
+  #openWork(clientsMayWait: boolean): string | undefined {
     const { plane, horizonMs } = this.#options;
     const [now, patienceNs] = [this.#options.now(), horizonMs * 1e6];
-    const awaitsPoller = this.background.pollers.awaitsOne(pollers, this.#workAt, now);
-    // Even a poll without rows may be only the first of its round. What follows it tells whether there was work.
-    if (!awaitsPoller && this.#polledAt[pollers] < this.#workAt) this.#polledAt[pollers] = now;
-    if (awaitsPoller || now - this.#polledAt[pollers] < calmNs) return this.ongoing;
     const inFlight = plane.inFlight();
     const forming = this.#groups.first(inFlight);
-    if (forming !== undefined) return work(forming);
-    const open = inFlight
+    if (forming !== undefined) return forming;
+    const unanswered = inFlight
       .filter(({ edge }) => !clientsMayWait || edge.from !== clients)
       .filter(({ isPoll, receivedAt }) => isPoll !== true || now - receivedAt < longPollNs)
       .find((one) => now - one.receivedAt < patienceNs && !this.background.mayInclude(one));
-    return work(open === undefined ? this.#unfinished.first(now, patienceNs) : `${describe(open)} has no response yet`);
-  }
-
-  #isEcho(record: TrafficRecord): boolean {
-    if (this.#readAt === undefined && this.#ownReads === 0) return false;
-    const delayNs = this.#ownReads > 0 ? 0 : record.endedAt - (this.#readAt ?? 0);
-    const key = this.background.keyOf(record);
-    if (!this.#learnsEchoes) return delayNs < echoNs.known && this.#echoes.has(key);
-    if (delayNs < echoNs.learned) this.#echoes.set(key, Math.max(delayNs, this.#echoes.get(key) ?? 0));
-    return false;
+    return unanswered ? `${describe(unanswered)} has no response yet` : this.#unfinished.first(now, patienceNs);
   }
 
   /**
@@ -208,24 +169,24 @@ export class Activity {
   }
 
   #add(record: TrafficRecord): void {
-    if (this.#learnsOwnReads) this.background.addOwn(record);
+    if (this.#isAskingForWork) this.background.addOwn(record);
     this.background.add(record);
     if (this.#groups.add(record)) this.markChanged();
     const isWork = !this.background.includes(record) && !this.#isPollThatRanOut(record);
     this.#unfinished.add(record, isWork);
-    if (!isWork) return;
-    if (isChange(record) || record.effect === undefined) this.#writtenAt = record.endedAt;
-    // What changes after the next customer's request is that customer's work.
-    if (record.from === clients && this.#readAt !== undefined) this.#readAt = Number.NEGATIVE_INFINITY;
-    const isEcho = isChange(record) && this.#isEcho(record);
-    if (this.#ownReads > 0) {
-      if (isChange(record) && !isEcho) this.#changesWhileReading += 1;
-      return;
-    }
-    if ((isChange(record) && !isEcho) || record.outcome === 'dropped') {
-      this.#changedAt = record.endedAt;
+    if (isWork) this.#addWork(record);
+  }
+
+  #addWork(record: TrafficRecord): void {
+    const { from, effect, outcome, endedAt } = record;
+    if (isChange(record) || effect === undefined) this.#writtenAt = endedAt;
+    if (from === clients) this.ownReads.noteCustomer();
+    const isProgress = isChange(record) && !this.ownReads.noteChange(this.background.keyOf(record), endedAt);
+    if (this.ownReads.areUnderWay) return;
+    if (isProgress || outcome === 'dropped') {
+      this.#changedAt = endedAt;
       this.#lastChange = record;
     }
-    if (record.endedAt - this.#changedAt < readsAloneNs) this.#workAt = record.endedAt;
+    if (endedAt - this.#changedAt < readsAloneNs) this.#workAt = endedAt;
   }
 }
