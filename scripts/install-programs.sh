@@ -34,7 +34,7 @@ readonly programs=(
 readonly deep_programs=('curl: curl' 'java: default-jre-headless' 'mvn: maven')
 readonly deep_libraries=(python3-venv python3-pika python3-psycopg python3-psycopg2 python3-pymysql)
 readonly deep_modules=(boto3 confluent-kafka nats-py pymongo pytest redis stripe)
-readonly deep_packages=(@aws-sdk/client-s3 @aws-sdk/lib-storage @aws-sdk/s3-request-presigner)
+readonly deep_packages=(@aws-sdk/client-s3 @aws-sdk/lib-storage @aws-sdk/s3-request-presigner newman)
 
 has_one_of() {
   local program
@@ -104,8 +104,11 @@ fi
 from_debian $(packages_for_missing "${programs[@]}" "${deep_programs[@]}") $(missing_packages "${deep_libraries[@]}")
 [ -x "$prefix/bin/pip" ] || /usr/bin/python3 -m venv --system-site-packages "$prefix"
 "$prefix/bin/pip" install --quiet --disable-pip-version-check "${deep_modules[@]}"
-[ -d "$prefix/node_modules/@aws-sdk" ] || npm install --silent --ignore-scripts --prefix "$prefix" "${deep_packages[@]}"
+[ -d "$prefix/node_modules/newman" ] || npm install --silent --ignore-scripts --prefix "$prefix" "${deep_packages[@]}"
+ln -sf "$prefix/node_modules/.bin/newman" "$prefix/bin/newman"
 from_conda_forge actionlint actionlint
+from_conda_forge hurl hurl
+from_conda_forge k6 k6
 from_conda_forge seaweedfs weed
 from_conda_forge mongodb mongod
 from_conda_forge mysql-server mysqld
