@@ -39,7 +39,7 @@ describe('the end of a run in the terminal', () => {
     expect(text.match(/(?<=^ {2}\? )(?!UNKNOWN).*/gm)).toEqual([
       'This machine was too busy; try --rate 15.',
       'The final reads failed.',
-      'fencing: No stale write arrived.',
+      'No stale write arrived.',
     ]);
   });
 
@@ -50,7 +50,7 @@ describe('the end of a run in the terminal', () => {
     const course = smallResult({ verdict: 'unknown', summary: 'worker ended by itself.' });
     const remarks = [...Array.from({ length: 9 }, (_, number) => `notice ${number}`), ...own];
     const text = end(smallInput({ shop: lost, course }, { evidence: { history }, run: { remarks } }));
-    expect(text.match(/(?<=^ {2}\? ).*/gm)?.slice(0, 2)).toEqual(['Worker ended by itself.', 'Notice 0.']);
+    expect(text).toContain('\n\n  ? Worker ended by itself.\n  Note: Notice 0.\n');
   });
 
   it('says what was violated, when, and during which fault; then the verdict, the report and the command', () => {
@@ -68,9 +68,9 @@ describe('the end of a run in the terminal', () => {
         '',
         '  ✗ Order 7977d914 is gone',
         '    2.5 s into the run, during kill on node-1',
-        '    shop: 2 × lost',
+        '    2 × lost',
         '',
-        '  ✓ stock',
+        '  ✓ 1 other property held (see --verbose)',
         '',
         '  ✗ INVALID  2 violations. 0 operations in 1.5 s, 2 faults, each proven.',
         '',
@@ -130,7 +130,7 @@ describe('the end of a run in the terminal', () => {
       ],
     });
     const text = end(smallInput({ shop: stale }, { evidence: { history, faults: [fault(1, 0.5, 1)] } }));
-    expect(text).toContain('✗ Money is missing\n    seen in the final state\n    shop: 1 × money, 9 × stale');
+    expect(text).toContain('✗ Money is missing\n    seen in the final state\n    1 × money, 9 × stale');
     const later = end(smallInput({ shop: lost }, { evidence: { history, faults: [fault(1, 0.5, 1)] } }));
     expect(later).toContain('2.5 s into the run, 1.5 s after kill on node-1 had ended');
   });
@@ -186,7 +186,7 @@ describe('the end of a run in the terminal', () => {
         { evidence: { history: historyOf(...slow), windows, faults: [fault(1, 5, 6)] } },
       ),
     );
-    expect(text).toContain('✓ All 5 orders ended.\n    saga\n');
+    expect(text).toContain('✓ All 5 orders ended.\n');
     expect(text).toContain(
       'Note: 50.0 % of operations failed before the first fault, so when customers noticed is unknown.',
     );
@@ -205,7 +205,7 @@ describe('the end of a run in the terminal', () => {
 
   it('never shows an unknown run as valid, and gives the reasons', () => {
     const text = end(smallInput({ saga: smallResult({ verdict: 'unknown', summary: 'No order was acknowledged.' }) }));
-    expect(text).toContain('? saga: No order was acknowledged.');
+    expect(text).toContain('? No order was acknowledged.');
     expect(text).toContain('? UNKNOWN');
     expect(text).not.toMatch(/[✓✗]/);
   });

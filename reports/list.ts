@@ -40,7 +40,6 @@ import type { Reporter, ReportInput, ReportOutput } from './types.ts';
 
 const width = 100;
 const height = 30;
-const shownHeld = 8;
 const shownPerRule = 5;
 
 /** How much is shown. What is left out is counted. */
@@ -92,11 +91,11 @@ export function listReport(
   const load = loadViewIn(input);
   const whole = tellRun(input, rules);
   const story = besideFindings(whole, load);
-  const { findings = [], worstTitles = [], notes = [] } = load ? loadParagraphs(load, style) : {};
+  const { findings = [], notes = [] } = load ? loadParagraphs(load, style) : {};
   const told = featured === undefined ? [] : featuredLines(featured, paint, out.verbose).map((line) => `  ${line}`);
   const isOfWorst = featured?.evidence === story.groups[0]?.example;
   const table = coverageIn(input);
-  const above = linesOf([table ? coverageLines(table, paint, out.verbose) : [], ...findings, load ? told : []]);
+  const above = linesOf([table ? coverageLines(table, paint, out.verbose) : [], load && out.verbose ? told : []]);
   const below = load ? [] : told;
   const further = table && furtherFindings(story, paint, out.verbose);
   const proofs = proofLines(proofsIn(input) ?? [], paint);
@@ -105,13 +104,13 @@ export function listReport(
   for (const limits of load ? [uncut] : layouts) {
     const parts: readonly (readonly string[])[] = [
       table ? [] : faultLines(input, whole.groups, limits).map((line) => paint('quiet', line)),
-      worstTitles,
       worstViolation(story, limits, paint),
       isOfWorst ? below : [],
       further ?? otherViolations(story, limits, paint),
       notes,
       [...held, ...doubtLines(input, story, limits, paint)],
       isOfWorst ? [] : below,
+      ...findings,
       // The verdict of a few faults would be taken for that of the system.
       load?.rechecked.length
         ? [...recheckLines(load, style), story.figures]
@@ -188,7 +187,7 @@ function worstViolation({ groups }: RunStory, { linesEach }: Limits, paint: Pain
 
 function countsOf(checker: string, groups: readonly ViolationGroup[]): string {
   const own = groups.filter((group) => group.checker === checker);
-  return `${escapeLine(checker)}: ${own.map(({ count, rule }) => `${formatCount(count)} × ${escapeLine(rule)}`).join(', ')}`;
+  return own.map(({ count, rule }) => `${formatCount(count)} × ${escapeLine(rule)}`).join(', ');
 }
 
 /** A headline and its moment for each other checker that found violations. */
@@ -210,7 +209,7 @@ function otherViolations({ groups }: RunStory, { checkers, linesEach }: Limits, 
     }),
     ...(more.length === 0
       ? []
-      : wrapText(`also violated: ${escapeLine(more.join(', '))}`, width - 4, 1).map((line) => `${mark} ${line}`)),
+      : [`${mark} and ${plural(more.length, 'more property', 'more properties')} in the report`]),
   ];
 }
 
@@ -239,25 +238,20 @@ function takeoverLines({ evidence }: ReportInput): readonly string[] {
 
 function heldLines({ verdict }: ReportInput, { held, explanation }: RunStory, paint: Paint): readonly string[] {
   const mark = paint('good', verdictMark.valid);
-  const names = (list: readonly string[]): readonly string[] =>
-    list.length === 0
-      ? []
-      : [
-          `${mark} ${escapeLine(list.slice(0, shownHeld).join(', '))}${list.length > shownHeld ? ` and ${list.length - shownHeld} more` : ''}`,
-        ];
-  if (verdict.verdict !== 'valid' || explanation === undefined) return names(held);
+  const others = (count: number): readonly string[] =>
+    count <= 0 ? [] : [`${mark} ${plural(count, 'other property', 'other properties')} held (see --verbose)`];
+  if (verdict.verdict !== 'valid' || explanation === undefined) return others(held.length);
   const [first = '', ...rest] = wrapText(escapeLine(explanation), width - 4, 2);
   return [
     `${mark} ${paint('strong', first)}`,
     ...rest.map((line) => `  ${paint('strong', line)}`),
-    paint('quiet', `  ${escapeLine(held[0] ?? '')}`),
-    ...names(held.slice(1)),
+    ...others(held.length - 1),
   ];
 }
 
 function doubtLines(
   { run, verdict }: ReportInput,
-  { doubts, asides }: RunStory,
+  { doubts, asides, reasons }: RunStory,
   limits: Limits,
   paint: Paint,
 ): readonly string[] {
@@ -271,14 +265,17 @@ function doubtLines(
     );
   // The reason for an unknown verdict ends with what to do.
   const linesAt = (at: number): number => (at === 0 && verdict.verdict === 'unknown' ? 2 : 1) * limits.linesEach;
+  const withoutChecker = (text: string): string => {
+    const name = Object.keys(verdict.checkers).find((one) => text.startsWith(`${one}: `));
+    return name === undefined ? text : text.slice(`${name}: `.length);
+  };
   const more = doubts.length - shown.length;
   return [
     ...crossed.flatMap((text) => marked(paint('bad', verdictMark.invalid), text, limits.linesEach)),
     ...shown.flatMap((text, at) =>
-      // A question mark would say that the verdict is in doubt.
-      verdict.verdict === 'valid'
-        ? wrapText(escapeLine(text), width - 8, linesAt(at)).map((line, row) => (row > 0 ? '      ' : 'Note: ') + line)
-        : marked(paint('doubt', verdictMark.unknown), text, linesAt(at)),
+      reasons.includes(text)
+        ? marked(paint('doubt', verdictMark.unknown), withoutChecker(text), linesAt(at))
+        : wrapText(escapeLine(text), width - 8, linesAt(at)).map((line, row) => (row > 0 ? '      ' : 'Note: ') + line),
     ),
     ...(more > 0
       ? [

@@ -16,7 +16,7 @@ it('prints a test that fails until the mistake is repaired', async () => {
   symlinkSync(root, at('node_modules/seamproof'));
   symlinkSync(path.join(root, 'node_modules/vitest'), at('node_modules/vitest'));
 
-  const line = 'explore --target target.ts --target-option RESEND=reset --only turn --fail-fast';
+  const line = 'explore --target target.ts --target-option RESEND=reset --only turn --fail-fast --verbose';
   const { stdout } = await runHarness(project.path, line);
   // All that is indented more than its heading.
   const [, , pasted = stdout] = /^( *)The same as a test:\n((?:\1 .*\n|\n)+)/m.exec(stdout) ?? [];

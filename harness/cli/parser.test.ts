@@ -71,12 +71,7 @@ describe('the command line', () => {
 
   it('without a command is answered with commands that a newcomer can run', async () => {
     const { advice = '' } = await problemOf('');
-    for (const command of [
-      'harness test --nemesis all -- sh order.sh',
-      'harness explore',
-      'harness serve',
-      'harness --help',
-    ])
+    for (const command of ['harness test -- sh order.sh', 'harness explore', 'harness serve', 'harness --help'])
       expect(advice).toContain(command);
   });
 

@@ -2,7 +2,7 @@
 
 /** `flags` go before the command of the customer. */
 export const firstCommand = (flags: readonly string[] = []): string =>
-  ['harness test --nemesis all', ...flags, '-- sh order.sh'].join(' ');
+  ['harness test', ...flags, '-- sh order.sh'].join(' ');
 
 /** `line`: the first command, as the reader should type it. */
 export const wayIn = (line = firstCommand()): readonly string[] => [

@@ -115,7 +115,7 @@ function judge(claim: Claim, entries: readonly CoverageEntry[], input: ReportInp
 
 function objectionOf(name: string, result: CheckResult, claim: Claim, { evidence }: ReportInput): Outcome | undefined {
   if (result.verdict === 'valid') return undefined;
-  if (result.verdict === 'unknown') return unknown(`The ${name} checker could not decide.`);
+  if (result.verdict === 'unknown') return unknown('Something that it depends on is undecided.');
   const faults = faultsOfWhole(evidence);
   const nemesisOf = ({ data }: Evidence) => faults.find(({ id }) => id === data?.['fault'])?.nemesis;
   // An outage after a pause, or a write that the paused node has only repeated, says nothing about fences.
@@ -138,13 +138,12 @@ function objectionOf(name: string, result: CheckResult, claim: Claim, { evidence
       ? { state: 'violated', summary: 'Violated under retry-storm (recovery).' }
       : unknown(`The system did not recover from ${nemeses}.`);
   }
-  if (!isShared || own.length > 0)
-    return { state: 'violated', summary: `Violated${nemeses && ` under ${nemeses}`} (${name}).` };
+  if (!isShared || own.length > 0) return { state: 'violated', summary: `Violated${nemeses && ` under ${nemeses}`}.` };
   // A checker keeps only some examples, and `invalid` hides its doubts, which are the rest of its evidence.
   const total = result.violations?.reduce((sum, { count }) => sum + count, 0);
   const isAllElsewhere =
     total === examples.length && total === result.evidence.length && examples.every((one) => nemesisOf(one));
-  return isAllElsewhere ? undefined : unknown(`Not all that the ${name} checker found is traced to other faults.`);
+  return isAllElsewhere ? undefined : unknown('Not all that was found is traced to other faults.');
 }
 
 function staleWrites(evidence: ReportInput['evidence']): Outcome {

@@ -2,7 +2,7 @@
 import { featuredLines } from '../sequence/text.ts';
 import { verdictMark, verdictTone } from '../text/colour.ts';
 import { escapeLine } from '../text/escape.ts';
-import { plural } from '../text/format.ts';
+import { clip, plural } from '../text/format.ts';
 import {
   differenceOf,
   differenceTitle,
@@ -13,7 +13,7 @@ import {
   toldOf,
 } from './endings.ts';
 import { scheduleLines } from './schedule.ts';
-import { hanging, type TextStyle } from './table-text.ts';
+import { hanging, type TextStyle, width } from './table-text.ts';
 
 const shownEffects = 12;
 export const margin = '     ';
@@ -31,7 +31,7 @@ export function endingHeadLines(ending: ShownEnding, { paint }: TextStyle): read
 export const quietLines = (text: string, { paint }: TextStyle, indent = margin): readonly string[] =>
   text === '' ? [] : hanging(indent, indent.length, text, (line) => paint('quiet', line));
 
-export const labelled = (label: string, text: string | undefined, { paint }: TextStyle): readonly string[] =>
+const labelled = (label: string, text: string | undefined, { paint }: TextStyle): readonly string[] =>
   text ? hanging(paint('quiet', `${margin}${label}: `), margin.length + label.length + 2, text) : [];
 
 export function endingBodyLines(ending: ShownEnding, style: TextStyle, hasStory: boolean): readonly string[] {
@@ -59,6 +59,15 @@ export function snippetLines({ title, code }: Snippet, style: TextStyle, indent 
     ...quietLines(`${title}:`, style, indent),
     ...code.split('\n').map((line) => `${indent}  ${escapeLine(line)}`),
   ];
+}
+
+/** Only the rows that break an invariant, or else those that are too many or are missing. */
+export function wrongRowLines(ending: ShownEnding, { paint }: TextStyle): readonly string[] {
+  const rows =
+    ending.brokenRows ??
+    differenceOf(ending, false).flatMap(({ sign, effect }) => (sign === ' ' ? [] : `${sign} ${effect}`));
+  const lineOf = (row: string): string => clip(escapeLine(row), width - margin.length - 2);
+  return rows.map((row) => `${margin}${paint(verdictTone[ending.verdict], lineOf(row))}`);
 }
 
 function differenceLines(ending: ShownEnding, { paint, isWhole }: TextStyle): readonly string[] {

@@ -197,16 +197,6 @@ export function differenceOf(ending: Ending, isWhole = false): readonly Differen
   );
 }
 
-/** The outside effects that are there, by their tables, also if they are the usual ones. */
-export function standingOutside({ brief, same, with: more }: Ending): readonly string[] {
-  const tables = [...same, ...more].map((line) => line.split(' ', 1).join());
-  const outside = Map.groupBy(
-    tables.filter((table) => brief?.outside.includes(table)),
-    String,
-  );
-  return [...outside].map(([table, { length }]) => (length === 1 ? table : `${table} (${length})`));
-}
-
 export const differenceTitle = ({ isOfRace, customer }: Ending): string =>
   `Compared with ${isOfRace ? 'the nearest serial order' : `a ${customer ? 'customer' : 'run'} without faults`} (+ more, - missing)`;
 

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { assert, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { type Ending, endedEarly, type Trial } from '../../core/evidence/exploration.ts';
 import { endingOf, explorationOf, trialOf } from '../../core/evidence/test-support/exploration.ts';
@@ -13,8 +13,11 @@ import { explored, large, mixed, mixedWith } from '../test-support/explorations.
 import { collectingOutput, hostile } from '../test-support/small.ts';
 import type { ReportInput } from '../types.ts';
 import { rulingsFor } from './endings.ts';
+import { shortFindingLines } from './finding-text.ts';
 import { findingsMarkdown } from './findings-file.ts';
 import { cellsOf, keyOf } from './table.ts';
+import { plainStyle } from './text.ts';
+import { explorationIn } from './view.ts';
 
 const input = explored('invalid', mixed);
 const struck = trialOf('late', 'POST /charges', { endings: ['a'] });
@@ -46,55 +49,28 @@ describe('an exploration in the terminal', () => {
         !  1 trial not reached: it never came
         -  2 trials skipped: only with --budget
 
-        ✗ 1  DOUBLED: payments kind=capture is there twice
-             When POST /charges meets lost-response, and the customer retries, payments kind=capture is
-             there twice.
-             Confirmed, in 2 trials of place (A). After a fix: npx harness explore --recheck 1373e8
-             Reproduced, and still there after 25 s. If the system repairs it later, raise --horizon.
-             Told: POST /orders → 201
-             Compared with a run without faults (+ more, - missing):
-               orders state=paid
-               payments kind=capture
-             + payments kind=capture
-
-          The story of place
-
-                   api  payments
-          0.000 s  ├───►│  POST /charges  ✗ sent twice
-
-             Repeat this trial:
-               npx harness explore --only 'place: lost-response api>payments POST /charges'
-             The same as a test:
-               import { seamproof } from 'seamproof/vitest';
-
-               seamproof('./target.ts').explore('place', { only: 'place: lost-response api>payments POST /charges' });
-
-        ? 2  HALF DONE, TO REVIEW: something is missing in invoices
-             When POST /charges meets error, something is missing in invoices.
-             In 1 trial of place (B). After a fix: npx harness explore --recheck b23fc9
-             This may be intended, so a person must accept or reject it.
-             Told: POST /orders → 201
-             Compared with a run without faults (+ more, - missing):
-             - invoices
-               orders state=paid
-               payments kind=capture
-             If this ending is right, add to explore.accepted.yaml:
-               accept:
-                 - with: [payments kind=capture]
-                   because: say why this is right
-
-        ✓ 3  UNUSUAL, ACCEPTED: payments kind=capture is there twice
-             Accepted in explore.accepted.yaml: it is refunded.
-
-        The HTML report and --verbose have the story and the test of each ending.
-
         ? the state of broker is not read
         ? 1 required trial was not reached
         Note: the system was started 2 times
         Not compared: orders.id (different in every run)
 
+        ✗ 1  DOUBLED: payments kind=capture is there twice
+             When POST /charges meets lost-response, and the customer retries, payments kind=capture is
+             there twice.
+             + payments kind=capture
+             Reproduced, and still there after 25 s. If the system repairs it later, raise --horizon.
+             Confirmed, in 2 trials of place (A). After a fix: npx harness explore --recheck 1373e8
+
+        ? 2  HALF DONE, TO REVIEW: something is missing in invoices
+             When POST /charges meets error, something is missing in invoices.
+             - invoices
+             This may be intended, so a person must accept or reject it.
+             In 1 trial of place (B). After a fix: npx harness explore --recheck b23fc9
+
+        ✓ 3  UNUSUAL, ACCEPTED: payments kind=capture is there twice
+             Accepted in explore.accepted.yaml: it is refunded.
+
         ✗ INVALID  3 findings: 1 broken, 1 to review, 1 accepted. 5 trials at 2 seams in 1.5 s.
-          Doubled: payments kind=capture is there twice
 
         Findings   runs/register/1/findings.md
         Files      runs/register/1
@@ -110,7 +86,7 @@ describe('an exploration in the terminal', () => {
     ['Doubled, did not recur', { isConfirmed: false }],
     ['Died, rejected, unconfirmed', { kind: 'died', ruling: { is: 'rejected', because: 'it must not' } }],
   ])('calls nothing broken that is only "%s"', (label, rest) => {
-    expect(terminal(ended(rest))).toContain(`${label}: payments kind=capture is there twice`);
+    expect(terminal(ended(rest))).toContain(`${label.toUpperCase()}: payments kind=capture is there twice`);
     expect(terminal(ended(rest))).not.toMatch(/✗|✓|broken/);
   });
 
@@ -129,7 +105,7 @@ describe('an exploration in the terminal', () => {
   });
 
   it('imports what a test without a target file needs', () => {
-    expect(terminal(ended({ test: "test('a', () => explore({}));" }))).toMatch(
+    expect(terminal(ended({ test: "test('a', () => explore({}));" }), true)).toMatch(
       /import { explore } from 'seamproof';\s+import { expect, test } from 'vitest';/,
     );
   });
@@ -147,7 +123,7 @@ describe('an exploration in the terminal', () => {
     expect(rows).toEqual(['COMMIT, and 1 before it in its transaction', 'INSERT b', 'INSERT c']);
   });
 
-  it('names a charge that stands before a doubled mail, but ends with what is broken', () => {
+  it('names a charge that stands before a doubled mail', () => {
     const [mailed, charged] = [
       trialOf('late', 'POST /send', { endings: ['m'] }),
       trialOf('error', 'COMMIT', { endings: ['c'] }),
@@ -158,38 +134,34 @@ describe('an exploration in the terminal', () => {
       endingOf(charged, { brief, isOutside: true, kind: 'half done', summary: 'pay.example/charges took effect' }),
     ];
     expect(terminal(explored('invalid', explorationOf([mailed, charged], { endings })))).toMatch(
-      /\? 1 +HALF DONE.*✗ 2 +DOUBLED.*INVALID.*mail\.example\/send is there twice/s,
+      /\? 1 +HALF DONE.*✗ 2 +DOUBLED: mail\.example\/send is there twice.*INVALID/s,
     );
   });
 
-  it('has the statement, the diagnosis and the outside effects also where it has no room for a story', async () => {
-    const other = trialOf('late', 'POST /mails', { endings: ['b'] });
-    const story = {
-      title: 'place',
-      gist: 'It was sent twice, with another key.',
-      rows: [{ kind: 'gap', at: 0, text: '' }],
-      logLines: [],
-      omitted: 0,
-    };
-    const brief = { with: [], without: [], stoppedAt: [], outside: ['payments'] };
-    const endings = [endingOf(struck, { story }), endingOf(other, { brief, summary: 'b', with: ['b'] })];
-    const withPlace = (doubts: string[]) => {
-      const { journeys, ...rest } = explorationOf([struck, other], { endings, doubts });
-      const place = { statement: 'UPDATE a SET b', during: 'while api serves POST /orders' };
-      return explored('unknown', {
-        ...rest,
-        journeys: journeys.map((one) => ({ ...one, seams: one.seams.map((seam) => ({ ...seam, ...place })) })),
-      });
-    };
-    const all = Array.from({ length: 50 }, (_, length) =>
-      terminal(withPlace(Array.from({ length }, (_, at) => `doubt ${at}`))),
-    );
-    expect(all).toContainEqual(
-      expect.stringMatching(
-        /At: UPDATE a SET b, while api serves POST \/orders\s+How: It was sent twice.*Took effect: payments/s,
-      ),
-    );
-    expect(await page(withPlace([]))).toContain('<code>UPDATE a SET b, while api serves POST /orders</code>');
+  it('has the diagnosis, and leaves the statement to --verbose and the report', async () => {
+    const rows = [{ kind: 'gap', at: 0, text: '' }];
+    const story = { title: 'place', gist: 'It was sent twice, with another key.', rows, logLines: [], omitted: 0 };
+    const { journeys, ...rest } = explorationOf([struck], { endings: [endingOf(struck, { story })] });
+    const place = { statement: 'UPDATE a SET b', during: 'while api serves POST /orders' };
+    const placed = explored('unknown', {
+      ...rest,
+      journeys: journeys.map((one) => ({ ...one, seams: one.seams.map((seam) => ({ ...seam, ...place })) })),
+    });
+    expect(terminal(placed)).toContain('It was sent twice, with another key.');
+    expect(terminal(placed, true)).toContain('At: UPDATE a SET b, while api serves POST /orders');
+    expect(await page(placed)).toContain('<code>UPDATE a SET b, while api serves POST /orders</code>');
+  });
+
+  it('tells a finding once and in 15 lines, with its command last, however long its parts are', () => {
+    const long = 'very long words '.repeat(60);
+    const story = { title: 'place', gist: long, rows: [], logLines: [], omitted: 0 };
+    const more = Array.from({ length: 30 }, (_, at) => `payments n=${at} ${long}`);
+    const wordy = ended({ summary: long, with: more, story, ruling: { is: 'rejected', because: long } });
+    expect(terminal(wordy).match(/DOUBLED|accept:|Repeat this|as a test|The story/gi)).toEqual(['DOUBLED']);
+    const [finding] = explorationIn(wordy)?.findings ?? [];
+    assert(finding);
+    const lines = shortFindingLines({ ...finding, headline: long, advice: long, quotes: [long] }, plainStyle);
+    expect([lines.length, lines.at(-1)]).toEqual([15, expect.stringMatching(/--recheck \w{6}$/)]);
   });
 
   it('does not fold a seam with a question among those that held', () => {
@@ -204,7 +176,7 @@ describe('an exploration in the terminal', () => {
   it('writes a link in a story as in the table, and leaves the stored story as it is', async () => {
     const rows = [{ kind: 'fault', at: 0, text: 'fault: late on api->payments', weight: 3 }];
     const told = ended({ story: { title: 'place', rows, logLines: [], omitted: 0 } });
-    for (const text of [terminal(told), await page(told)]) expect(text).toContain('late on api → payments');
+    for (const text of [terminal(told, true), await page(told)]) expect(text).toContain('late on api → payments');
     expect(JSON.stringify(jsonReport(told))).toContain('late on api->payments');
   });
 
@@ -223,7 +195,7 @@ describe('an exploration in the terminal', () => {
     const trials = [trialOf('error', 'GET /a', { crashes: ['c'] }), trialOf('late', 'GET /a', { suspects: ['log'] })];
     const crashes = [{ id: 'c', role: 'api', exit: '1', stack: ['Error: reset', 'at pay (a.js:1)'] }];
     expect(terminal(explored('unknown', explorationOf(trials, { crashes })))).toMatch(
-      /✓† \?.*† 1 +CRASH: api exits with Error: reset.*│ at pay.*In 1 trial.*log differs after 1 trial.*ignore:\s+log: say why/s,
+      /✓† \?.*log differs after 1 trial.*ignore:\s+log: say why.*† 1 +CRASH: api exits with Error: reset.*│ at pay.*In 1 trial/s,
     );
   });
 
@@ -235,31 +207,15 @@ describe('an exploration in the terminal', () => {
     );
   });
 
-  it('gives a second finding its command too, where there is no room for a story', () => {
-    const other = trialOf('late', 'POST /mails', { endings: ['b'] });
-    const endings = [struck, other].map((trial, at) =>
-      endingOf(trial, {
-        id: 'ab'.charAt(at),
-        with: [`row${at}`],
-        summary: `row ${at} is there twice`,
-        isConfirmed: true,
-      }),
-    );
-    const withoutStory = Array.from({ length: 60 }, (_, length) => {
-      const doubts = Array.from({ length }, (_, at) => `doubt ${at}`);
-      return terminal(explored('invalid', explorationOf([struck, other], { endings, doubts })));
-    }).find((text) => !text.includes('The same as a test'));
-    expect(withoutStory?.match(/--recheck \w{6}/g)).toHaveLength(2);
-  });
-
-  it('prints what fails the run in full, also behind a finding about money', () => {
+  it('tells what fails the run, and only the title of a finding about money, if there is room for one', () => {
     const other = trialOf('late', 'POST /mails', { endings: ['b'] });
     const endings = [
-      endingOf(struck, { id: 'a', kind: 'half done', harm: 'money', command: 'repeat the charge' }),
-      endingOf(other, { id: 'b', with: ['mails'], harm: 'record', isConfirmed: true, command: 'repeat the email' }),
+      endingOf(struck, { id: 'a', kind: 'half done', harm: 'money' }),
+      endingOf(other, { id: 'b', with: ['mails'], harm: 'record', isConfirmed: true }),
     ];
-    const text = terminal(explored('invalid', explorationOf([struck, other], { endings })));
-    expect(text).toMatch(/\? 1 +HALF DONE.*✗ 2 +DOUBLED.*repeat the email/s);
+    const doubts = Array.from({ length: 80 }, (_, at) => `doubt ${at}`);
+    const text = terminal(explored('invalid', explorationOf([struck, other], { endings, doubts })));
+    expect(text).toMatch(/\? 1 +HALF DONE.*\(\w{6}\)\n\n +✗ 2 +DOUBLED.*--recheck \w{6}/s);
   });
 
   it('has one doubt about a run that was stopped', () => {

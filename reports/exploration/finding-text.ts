@@ -1,54 +1,87 @@
-/** One finding as text, in more or less detail. */
+/** One finding as text: short for the terminal, and long for `--verbose` and CI systems. */
 import { verdictMark, verdictTone } from '../text/colour.ts';
 import { escapeLine } from '../text/escape.ts';
 import { clip, plural } from '../text/format.ts';
-import { endingBodyLines, endingHeadLines, labelled, margin, quietLines, snippetLines } from './ending-text.ts';
-import { rulingsFor, type ShownEnding, type Snippet, standingOutside, whenOf } from './endings.ts';
+import { endingBodyLines, endingHeadLines, margin, quietLines, snippetLines, wrongRowLines } from './ending-text.ts';
+import { rulingsFor, type ShownEnding, type Snippet, whenOf } from './endings.ts';
 import { excerptOf, headlineWithStatus, placeOfSite, type ShownFinding } from './findings.ts';
 import { hanging, type TextStyle, width } from './table-text.ts';
 
-/**
- * Each has all of the one before it. `title`: with its id. `headline`: with its line of code. `head`: with its failure
- * and its fix. `difference`: with its rows. `full`: with its story, and the code around its line.
- */
-export type Detail = 'title' | 'headline' | 'head' | 'difference' | 'full';
-
 const requestLengthMax = 50;
 const otherFaultsMax = 3;
+
+/** The most lines of a short finding, and of its parts. */
+const short = { all: 15, title: 3, sentence: 3, quotes: 4, advice: 3, rows: 3, other: 2 };
 
 /** A crash that the accept file doesn't forbid is neither broken nor accepted. */
 export const markOf = ({ verdict, endings }: ShownFinding): string =>
   endings.length === 0 ? '†' : verdictMark[verdict];
 
+/** Where the terminal has no room for more. */
+export const findingTitleLines = (finding: ShownFinding, style: TextStyle): readonly string[] =>
+  titleLines({ ...finding, headline: `${finding.headline} (${finding.id})` }, style);
+
+const plain = (text: string | undefined): readonly string[] => (text ? hanging(margin, margin.length, text) : []);
+
+export const clipped = (lines: readonly string[], most: number): readonly string[] =>
+  lines.length <= most ? lines : [...lines.slice(0, most - 1), `${lines[most - 1]} …`];
+
+const stackLines = ({ crash }: ShownFinding, { paint }: TextStyle): readonly string[] =>
+  (crash?.stack ?? []).map((line) => paint('quiet', `${margin}│ ${escapeLine(line)}`));
+
+const settledLines = (finding: ShownFinding, style: TextStyle): readonly string[] => [
+  ...titleLines(finding, style),
+  ...quietLines(finding.endings[0]?.standing ?? '', style),
+];
+
+/** What is wrong, after which fault, the line of code, the usual fix, and the command that checks the fix. */
+export function shortFindingLines(finding: ShownFinding, style: TextStyle): readonly string[] {
+  if (finding.isSettled) return clipped(settledLines(finding, style), short.all);
+  const [lead] = finding.endings;
+  const title = clipped(titleLines(finding, style), short.title);
+  const sentence = clipped(plain(`${finding.sentence}.`), short.sentence);
+  const [site, ...furtherSites] = siteLines(finding, style, 2);
+  const fix = [...clipped(plain(finding.advice), short.advice), ...recheckLines(finding, style)];
+
+  // Those are always there. The others get the room that is left, the most telling first.
+  let room = short.all - title.length - sentence.length - Number(site !== undefined) - fix.length;
+  const ifRoom = (lines: readonly string[], most: number): readonly string[] => {
+    const kept = room > 0 ? clipped(lines, Math.min(room, most)) : [];
+    room -= kept.length;
+    return kept;
+  };
+  const quotes = ifRoom((finding.quotes ?? []).flatMap(plain), short.quotes);
+  const stack = ifRoom(stackLines(finding, style), short.rows);
+  const rows = ifRoom(lead ? wrongRowLines(lead, style) : [], short.rows);
+  const standing = ifRoom(quietLines(lead?.standing ?? '', style), short.rows);
+  const how = ifRoom(quietLines(lead?.story?.gist ?? '', style), short.other);
+  const sites = [site ?? [], ifRoom(furtherSites, furtherSites.length)].flat();
+  const others = ifRoom(otherFaultLines(finding, style), short.other);
+  return [...title, ...sentence, ...quotes, ...how, ...rows, ...sites, ...stack, ...standing, ...others, ...fix];
+}
+
+/** With its rows. `isFull`: also with its story, its test, and the code around its line. */
 export function findingLines(
   finding: ShownFinding,
   acceptFile: string,
   style: TextStyle,
-  detail: Detail,
+  isFull: boolean,
 ): readonly string[] {
-  const { paint, isWhole } = style;
-  const { endings, sentence, advice, settlement, crash, isSettled } = finding;
+  const { isWhole } = style;
+  const { endings, sentence, advice, settlement, isSettled } = finding;
   const [lead, ...others] = endings;
-  const plain = (text: string | undefined): readonly string[] => (text ? hanging(margin, margin.length, text) : []);
-  if (detail === 'title') return titleLines({ ...finding, headline: `${finding.headline} (${finding.id})` }, style);
-  if (detail === 'headline') {
-    const policy = lead && settlement ? snippetLines(settlement, style) : [];
-    return [...titleLines(finding, style), ...siteLines(finding, style, 1), ...recheckLines(finding, style), ...policy];
-  }
-  if (isSettled && !isWhole) return [...titleLines(finding, style), ...quietLines(lead?.standing ?? '', style)];
-  const isFull = detail === 'full';
-  const hasBody = detail !== 'head' && lead !== undefined;
-  const snippets = hasBody ? snippetsOf(lead, acceptFile, isFull, settlement !== undefined && !isWhole) : [];
+  if (isSettled && !isWhole) return settledLines(finding, style);
+  const snippets = lead ? snippetsOf(lead, acceptFile, isFull, settlement !== undefined && !isWhole) : [];
   return [
     ...titleLines(finding, style),
     ...plain(`${sentence}.`),
     ...(finding.quotes ?? []).flatMap(plain),
     ...siteLines(finding, style, isFull ? 'with code' : 2),
-    ...(crash?.stack ?? []).map((line) => paint('quiet', `${margin}│ ${escapeLine(line)}`)),
+    ...stackLines(finding, style),
     ...plain(advice),
     ...otherFaultLines(finding, style),
     ...recheckLines(finding, style),
-    ...(hasBody ? endingBodyLines(lead, style, isFull) : briefLines(lead, style)),
+    ...(lead ? endingBodyLines(lead, style, isFull) : []),
     ...[settlement ?? [], ...snippets].flat().flatMap((snippet) => snippetLines(snippet, style)),
     ...(isWhole ? others : []).flatMap((ending) => ['', ...endingLines(ending, acceptFile, style, true)]),
   ];
@@ -111,20 +144,12 @@ function siteLines(
     .flatMap((site, at) => [
       `${margin}${escapeLine(placeOfSite(site))}  ${paint('quiet', escapeLine(clip(site.request, requestLengthMax)))}`,
       ...site.callers
-        .slice(0, at === 0 && shown !== 1 && !site.isLibrary ? 1 : 0)
+        .slice(0, at === 0 && !site.isLibrary ? 1 : 0)
         .map((one) => `${margin}${escapeLine(placeOfSite(one))}  ${paint('quiet', 'calls that')}`),
       ...(shown === 'with code' && (at === 0 || isWhole) ? excerptOf(site) : [])
         .filter(({ isOwn }) => isOwn || isWhole)
         .map(({ text }) => paint('quiet', `${margin}${escapeLine(text)}`)),
     ]);
-}
-
-function briefLines(lead: ShownEnding | undefined, style: TextStyle): readonly string[] {
-  if (lead === undefined) return [];
-  if (lead.ruling !== undefined || lead.newTrials !== undefined) return quietLines(lead.standing, style);
-  // A mail that is lost says nothing of the mails that were sent.
-  const outside = lead.harm === 'money' || lead.harm === undefined ? standingOutside(lead).join(', ') : undefined;
-  return labelled('Took effect', outside, style);
 }
 
 function snippetsOf(ending: ShownEnding, acceptFile: string, isFull: boolean, hasPolicy: boolean): readonly Snippet[] {

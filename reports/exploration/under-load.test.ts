@@ -71,7 +71,7 @@ test('the last screen has the worst finding, each question in full, and what was
   const questions = [{ name: 'jobs.tries', text: `${'a long question '.repeat(30)}ends here` }];
   const text = terminal(loaded({}, { questions, notCompared: [{ name: 'sessions', why: 'it is ignored' }] }));
   expect(text.split('\n').slice(-30).join(' ')).toMatch(
-    /DOUBLED.*ends\s+here.*1 question\..*Not compared: sessions.*INVALID/,
+    /ends\s+here.*1 question\..*Not compared: sessions.*DOUBLED.*INVALID/,
   );
 });
 

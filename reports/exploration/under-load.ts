@@ -68,6 +68,7 @@ export function besideFindings(story: RunStory, view: LoadView | undefined): Run
     violationCount: groups.reduce((sum, { count }) => sum + count, 0),
     doubts: story.doubts.filter((text) => !view.checkers.some((name) => text.startsWith(`${name}: `))),
     held: story.held,
+    reasons: story.reasons,
     asides: story.asides,
     figures: story.figures,
   };

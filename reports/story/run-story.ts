@@ -24,7 +24,9 @@ export interface RunStory {
   readonly held: readonly string[];
   /** What the run could not tell, one sentence each. */
   readonly doubts: readonly string[];
-  /** Those of them that change no decision. */
+  /** Those of them that keep the run from being valid. */
+  readonly reasons: readonly string[];
+  /** Those that change no decision. */
   readonly asides: readonly string[];
   /** `905 operations in 43 s, 3 faults.` */
   readonly figures: string;
@@ -48,7 +50,7 @@ export function tellRun(input: ReportInput, rules: Rules): RunStory {
     asides: (input.run.asides ?? []).map(remarkSentence),
     violationCount: groups.reduce((sum, { count }) => sum + count, 0),
     held,
-    doubts: doubtsOf(input),
+    ...doubtsOf(input),
     figures: figuresOf(input),
   };
   if (worst !== undefined) {
@@ -92,7 +94,7 @@ function validHeadline(faults: readonly FaultRecord[]): string {
 const endedBeforeLoad = ({ verdict, evidence }: ReportInput): boolean =>
   evidence.workload === 'command' && evidence.history.length === 0 && verdict.checkers['course']?.verdict === 'unknown';
 
-function doubtsOf(input: ReportInput): readonly string[] {
+function doubtsOf(input: ReportInput): Pick<RunStory, 'doubts' | 'reasons'> {
   const { verdict, evidence, run } = input;
   const undecided = Object.entries(endedBeforeLoad(input) ? {} : verdict.checkers)
     .filter(([name, result]) => result.verdict === 'unknown' && name !== 'course')
@@ -102,28 +104,35 @@ function doubtsOf(input: ReportInput): readonly string[] {
   const baseline = hasRemark ? undefined : unservedBeforeFaults(evidence);
   const { asides = [] } = run;
   const weighty = run.remarks.filter((remark) => remark !== run.busyMachine && !asides.includes(remark));
-  const remarks = [...decisiveFirst(weighty, input), ...asides].map(remarkSentence);
+  const decisive = decisiveAmong(weighty, input);
+  // The terminal has room for a few remarks only.
+  const remarks = [...new Set([...decisive, ...weighty, ...asides])].map(remarkSentence);
   // Without a final state or a baseline several checkers can't decide. The reason must come before these consequences.
   const isCause = (remark: string): boolean => /^(?:The final reads failed|Before the first fault)/.test(remark);
-  return [
+  const causes = [
     ...(run.busyMachine === undefined ? [] : [remarkSentence(run.busyMachine)]),
     ...remarks.filter(isCause),
-    ...undecided,
-    ...(baseline === undefined
-      ? []
-      : [`${baseline} of operations failed before the first fault, so when customers noticed is unknown.`]),
-    ...remarks.filter((remark) => !isCause(remark)),
   ];
+  return {
+    doubts: [
+      ...causes,
+      ...undecided,
+      ...(baseline === undefined
+        ? []
+        : [`${baseline} of operations failed before the first fault, so when customers noticed is unknown.`]),
+      ...remarks.filter((remark) => !isCause(remark)),
+    ],
+    reasons: [...(verdict.verdict === 'unknown' ? causes : []), ...undecided, ...decisive.map(remarkSentence)],
+  };
 }
 
-/** The terminal has room for a few remarks only, and the exit code may depend on one of them. */
-function decisiveFirst(remarks: readonly string[], { verdict, run }: ReportInput): readonly string[] {
+/** The remarks on which the exit code may depend. */
+function decisiveAmong(remarks: readonly string[], { verdict, run }: ReportInput): readonly string[] {
   const { course } = verdict.checkers;
-  if (course?.verdict !== 'unknown') return remarks;
+  if (course?.verdict !== 'unknown') return [];
   const isDecisive = (remark: string): boolean => course.summary.includes(remark);
   // The remarks of a further lane or shard are in the checker's result alone.
-  if (!run.remarks.some(isDecisive)) return [course.summary, ...remarks];
-  return [...remarks.filter(isDecisive), ...remarks.filter((remark) => !isDecisive(remark))];
+  return run.remarks.some(isDecisive) ? remarks.filter(isDecisive) : [course.summary];
 }
 
 function remarkSentence(remark: string): string {

@@ -53,7 +53,7 @@ describe('harness --help', () => {
 
   it.each(['--help', 'test --help', 'init --help', '-h', 'test -h'])('%s begins with one way in', async (line) => {
     expect((await harness(line)).stdout).toMatch(
-      /^.*\n\n {2}harness test --nemesis all -- sh order.sh\n\nUse `harness explore` instead/,
+      /^.*\n\n {2}harness test -- sh order.sh\n\nUse `harness explore` instead/,
     );
   });
 

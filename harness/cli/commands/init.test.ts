@@ -134,11 +134,9 @@ describe('harness init beside a compose file', () => {
 
   it('begins with the command that needs no target, and says when to explore', async () => {
     write(api);
-    expect(await init()).toMatch(
-      /^.*\n\n {2}npx harness test --nemesis all -- sh order.sh\n\nUse `harness explore` instead/,
-    );
+    expect(await init()).toMatch(/^.*\n\n {2}npx harness test -- sh order.sh\n\nUse `harness explore` instead/);
     expect(await init('app.ts', undefined, { start: 'node api.js' })).toContain(
-      "npx harness test --nemesis all --start 'node api.js' -- sh order.sh",
+      "npx harness test --start 'node api.js' -- sh order.sh",
     );
     expect(await init('store.ts', 'redis')).toMatch(/^Wrote store.ts/);
   });

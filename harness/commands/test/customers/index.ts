@@ -48,7 +48,7 @@ export async function openCustomers(
   const repeat = (trial: string, journey?: string): Repetition =>
     repetitionOf(run, trial, load ? load.stepOf(trial)?.name : trial, journey);
   const describe = (): readonly string[] => [
-    ...progressOf(wired.recorder, { ...options, budgetMs: times.trialsUntilMs }, share.others?.count ?? 1),
+    ...progressOf(wired.recorder, { ...options, budgetMs: times.trialsUntilMs }, share.others),
     ...(load ? run.activeFaults : []),
   ];
   const status = (phase: string): void => share.phases.enter(load && phase === 'trials' ? 'faults' : phase, describe);

@@ -15,6 +15,7 @@ import {
   timeLeftOf,
   waitingIn,
 } from '../../verdict/index.ts';
+import type { OtherLanes } from './lanes.ts';
 import type { Recorder } from './recorder.ts';
 
 /** A terminal is redrawn many times a second, and the log grows far less often. */
@@ -29,19 +30,23 @@ function figuresOf(log: Log): NonNullable<ReturnType<typeof figures.get>> {
   return now;
 }
 
-export function progressOf(recorder: Recorder, { budgetMs }: ExploreOptions, lanes: number): readonly string[] {
+export function progressOf(
+  recorder: Recorder,
+  { budgetMs }: ExploreOptions,
+  others?: Pick<OtherLanes, 'count' | 'findings'>,
+): readonly string[] {
   const { log, nowMs, timesheet } = recorder;
   if (entriesOf(log, 'planned').length === 0) return recorder.learning.parts;
   const { estimate, found } = figuresOf(log);
   const { total, done, more } = estimate;
   const isOver = entriesOf(log, 'end of trials').length > 0;
-  const leftMs = timeLeftOf(estimate, lanes);
+  const leftMs = timeLeftOf(estimate, others?.count ?? 1);
   const budgetLeftMs = (budgetMs ?? Number.POSITIVE_INFINITY) - nowMs;
   // An exploration fills its budget.
   const ownMs = budgetMs === undefined || isUnderLoad(log) ? Math.min(leftMs, budgetLeftMs) : budgetLeftMs;
   return [
     `${done} of ${total} trials${more > 0 ? `, and ${more} more` : ''}`,
-    `${found} found`,
+    `${found + (others?.findings ?? 0)} found`,
     ...(timesheet.doing === '' ? [] : [timesheet.doing]),
     ...(isOver || ownMs <= 0 ? [] : [`about ${roughly(ownMs)} left`]),
   ];

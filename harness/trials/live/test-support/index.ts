@@ -91,7 +91,7 @@ export async function exploreSimulated(shop: Blueprint, simulation: Simulation =
     now: () => nsOf(time.nowMs()),
     sleep: (ms, signal) => time.sleep(Math.max(ms, timerMs), signal),
   };
-  const progress = (): readonly string[] => progressOf(recorder, options, 1);
+  const progress = (): readonly string[] => progressOf(recorder, options);
   const { recorder, explore } = wireExploration({
     options: { ...options, failFast, clock },
     horizonMs: shop.horizonMs ?? horizonMs,
