@@ -4,35 +4,43 @@ import type { RunningSystem } from './running-system.ts';
 
 const gapNs = 71e9;
 
-it.each([
-  ['by itself', [false, false, false], 71_000],
-  ['by itself at least once', [true, false, true], 71_000],
-  ['only while it serves a request', [true, true, true], 0],
-])('a node sends a statement at equal gaps, %s', (_, isServing, periodMs) => {
+/** `callsAgoMs`: for each round, for how long a call of that node has been open. */
+function periodOf(request: object, callsAgoMs: readonly (number | undefined)[]) {
   const listeners: ((record: object) => void)[] = [];
-  let round = 0;
+  let [now, calls] = [0, [] as object[]];
   const system = {
-    ...{ ends: [], clock: { now: () => round * gapNs } },
-    plane: {
-      onTraffic: (listener: (record: object) => void) => listeners.push(listener),
-      inFlight: () => (isServing[round - 1] ? [{ edge: { from: 'worker', to: 'payment' }, purpose: 'work' }] : []),
-    },
+    ...{ ends: [], clock: { now: () => now } },
+    plane: { onTraffic: (listener: (record: object) => void) => listeners.push(listener), inFlight: () => calls },
     settler: { activity: { background: { signatureOf: ({ name }: { name: string }) => name } } },
   };
   const periods = new Periods(system as unknown as RunningSystem);
-  while (round < isServing.length) {
-    round += 1;
-    const sent = {
-      purpose: 'work',
-      outcome: 'completed',
-      faults: [],
-      receivedAt: round * gapNs,
-      endedAt: round * gapNs,
-    };
+  for (const agoMs of callsAgoMs) {
+    now += gapNs;
+    calls = agoMs === undefined ? [] : [{ edge: { to: 'payment' }, purpose: 'work', receivedAt: now - agoMs * 1e6 }];
+    const sent = { purpose: 'work', outcome: 'completed', faults: [], receivedAt: now, endedAt: now };
     for (const listener of listeners) {
       listener({ ...sent, from: 'worker', name: 'POST /charges', journeys: ['a'] });
-      listener({ ...sent, from: 'payment', name: 'SELECT keys' });
+      listener({ ...sent, from: 'payment', ...request });
     }
   }
-  expect([periods.longestMs(new Set()), periods.jobs.length]).toEqual([periodMs, Math.sign(periodMs)]);
+  return [periods.longestMs(new Set()), periods.jobs.length];
+}
+
+const alone = [undefined, undefined, undefined];
+
+it.each([
+  ['by itself', alone, [71_000, 1]],
+  ['by itself at least once', [5, undefined, 5], [71_000, 1]],
+  ['beside a stream that is always open', [9000, 80_000, 151_000], [71_000, 1]],
+  ['only when it has just been called', [5, 5, 5], [0, 0]],
+])('a node sends a statement at equal gaps, %s', (_, callsAgoMs, expected) => {
+  expect(periodOf({ name: 'SELECT keys' }, callsAgoMs)).toEqual(expected);
+});
+
+it.each([
+  ['UPDATE jobs', [71_000, 1]],
+  ['EMPTY', [0, 0]],
+  ['COMMIT', [0, 0]],
+])('an idle %s that finds nothing has the period and the jobs %j', (name, expected) => {
+  expect(periodOf({ name, purpose: 'idle', isEmpty: true }, alone)).toEqual(expected);
 });

@@ -2,12 +2,13 @@
  * Watches for background jobs during the whole run, beside the trials. The watch of the idle system lasts only one
  * horizon, so it can't know the period of a job that runs once a minute.
  */
+import type { RequestView } from '../../../core/contracts/links.ts';
 import type { TrafficRecord } from '../../../core/evidence/index.ts';
 import { hasFailed } from '../../../core/evidence/storm.ts';
 import { maxOf, minOf } from '../../../core/util/extremes.ts';
 import { msOf, nsOf } from '../../../core/util/nanoseconds.ts';
 import { clients } from '../../../nemesis/index.ts';
-import type { PeriodicJob } from '../../plan/index.ts';
+import { onlyFramesTransaction, type PeriodicJob } from '../../plan/index.ts';
 import type { RunningSystem } from './running-system.ts';
 
 /** The requests with one signature that one process has sent for no customer. */
@@ -48,6 +49,10 @@ const slackMs = 5000;
 /** A request that comes so soon after another of its node is part of the same work. */
 const promptMs = 50;
 
+/** It is idle, and a round of its job all the same. The empty statement is a pool's ping. */
+const isEmptyClaim = ({ isEmpty, name = '' }: TrafficRecord): boolean =>
+  isEmpty === true && name !== 'EMPTY' && !onlyFramesTransaction(name);
+
 /** `undefined`: customers or faults may have caused its requests, or a start. */
 function everyMsOf({ lifeFrom, firstAt, rounds, gapMs, periodMs, idleGapMs, isCalled }: Series): number | undefined {
   if (idleGapMs > 0) return idleGapMs;
@@ -86,8 +91,7 @@ export class Periods {
     const key = `${from} ${lifeFrom} ${signature}`;
     const known = this.#series.get(key);
     if (known !== undefined) known.sentAt = receivedAt;
-    // A claim of rows that has found none is idle, and a round of its job all the same. A heartbeat is none.
-    if (isOfCustomer || (purpose === 'idle' && record.isEmpty !== true)) return;
+    if (isOfCustomer || (purpose === 'idle' && !isEmptyClaim(record))) return;
     const series = known ?? {
       ...{ signature, lifeFrom, firstAt: receivedAt, sentAt: receivedAt, calmFrom: receivedAt, last: record },
       isUnprompted: msOf(receivedAt - (this.#promptedAt.get(from) ?? 0)) > promptMs,
@@ -95,9 +99,7 @@ export class Periods {
       ...{ rounds: 1, gapMs: 0, periodMs: 0, idleGapMs: 0 },
     };
     const gapMs = msOf(receivedAt - series.last.receivedAt);
-    series.isCalled &&= this.#system.plane
-      .inFlight()
-      .some(({ edge, purpose }) => edge.to === from && purpose === 'work');
+    series.isCalled &&= this.#isServing(record);
     if (gapMs >= roundMs) {
       if (Math.abs(gapMs - series.gapMs) <= jitter * gapMs) series.periodMs = gapMs;
       series.gapMs = gapMs;
@@ -107,6 +109,13 @@ export class Periods {
     if (msOf(receivedAt - series.calmFrom) >= roundMs) series.idleGapMs = Math.max(series.idleGapMs, gapMs);
     series.last = record;
     this.#series.set(key, series);
+  }
+
+  /** Has its node just been called? A stream or a long poll is always open, and explains nothing. */
+  #isServing({ from, receivedAt }: TrafficRecord): boolean {
+    const isRecentCall = (call: RequestView): boolean =>
+      call.edge.to === from && call.purpose === 'work' && msOf(receivedAt - call.receivedAt) < roundMs;
+    return this.#system.plane.inFlight().some(isRecentCall);
   }
 
   #lifeFrom(node: string): number {
@@ -132,7 +141,9 @@ export class Periods {
       0,
       ...this.#series
         .values()
-        .map(({ signature, periodMs, isCalled }) => (isCalled || ofCustomers.has(signature) ? 0 : periodMs)),
+        .map(({ signature, periodMs, isCalled, idleGapMs }) =>
+          (isCalled && idleGapMs === 0) || ofCustomers.has(signature) ? 0 : periodMs,
+        ),
     ]);
   }
 

@@ -10,7 +10,7 @@ import { postgresReader } from './reader.ts';
  * costs the server more than many looks. So the sessions of looks end when they are idle, and no look begins while such
  * a statement waits. Those for the whole server, which ask for that, end after a second in any case.
  */
-const sessions = { serverWaitsMs: 5000, idleMs: 2500, reuseMs: 1000, askMs: 100 };
+const sessions = { serverWaitsMs: 5000, idleMs: 1500, reuseMs: 1000, askMs: 100 };
 
 const isChangingQuery = `select from pg_locks
   where classid = 'pg_database'::regclass and mode in ('AccessExclusiveLock', 'ShareLock') limit 1`;
