@@ -105,9 +105,18 @@ const fates: Readonly<Record<StaleFate, string>> = {
 export const wasStopped = (of: StaleFate | undefined): boolean =>
   of === 'refused' || of === 'shut out' || of === 'matched no row' || of === 'rolled back';
 
+interface NamedFate {
+  readonly fate: StaleFate;
+  readonly check?: { readonly name: string };
+  readonly request?: { readonly name: string };
+}
+
 /** Completes "the write …". */
-export const fateInWords = (write: { readonly fate: StaleFate; readonly check?: { readonly name: string } }): string =>
-  write.check === undefined ? fates[write.fate] : `was withheld by its sender after ${write.check.name}`;
+export function fateInWords({ fate: of, check, request }: NamedFate): string {
+  if (check !== undefined) return `was withheld by its sender after ${check.name}`;
+  // A service also answers a call with success if it knows its key, and then applies nothing.
+  return of === 'applied' && /^[A-Z]+ \//.test(request?.name ?? '') ? 'was accepted' : fates[of];
+}
 
 /** One sentence, without its full stop. */
 export function takeoverInWords(facts: TakeoverFacts): string {

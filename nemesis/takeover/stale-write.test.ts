@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { fateInWords } from '../../core/evidence/takeover.ts';
 import { fateOf } from './stale-write.ts';
 import type { Sent } from './watch.ts';
 
@@ -11,4 +12,11 @@ it.each([
   const record = { ...head, forwardedAt: 2, outcome: 'caller-closed', effect: 'none', ...response };
   const held = { from: 'worker-1', head, record, customers: [], like: [{ does: 'write' }] } as unknown as Sent;
   expect(fateOf(held, [held])?.fate).toBe(fate);
+});
+
+it.each([
+  ['POST /charges', 'was accepted'],
+  ['DELETE sessions', 'was applied'],
+])('a stale %s that has succeeded %s', (name, words) => {
+  expect(fateInWords({ fate: 'applied', request: { name } })).toBe(words);
 });

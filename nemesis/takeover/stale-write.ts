@@ -59,13 +59,14 @@ export function fateOf(held: Sent, sent: readonly Sent[], hasChanged?: boolean):
   // A bare BEGIN may turn out to be that of a poll.
   if (first === undefined) return check === undefined ? { fate: 'unknown' } : { fate: 'never sent', check };
   const empty = writes.find((one) => wasAnswered(one) && one.record?.effect === 'none' && one.record.purpose !== 'ack');
-  if (empty !== undefined && (empty === first || !hasEffect(end))) return { fate: 'matched no row', by: empty };
+  const isApplied = hasEffect(end) || end.record.effect === 'applied';
+  if (empty !== undefined && (empty === first || !isApplied)) return { fate: 'matched no row', by: empty };
   if (!wasAnswered(end) && end.record.effect !== 'applied') return { fate: 'unknown', by: first };
   // A function, a script or a `WITH … UPDATE` doesn't tell whether it has matched a row.
   const isScript = end.record.protocol === 'redis' && /^(?:EVAL|FCALL)/.test(end.record.method);
   if (isScript || (isStatement(end.record) && end.record.effect === 'unknown'))
     return { fate: hasChanged === undefined ? 'unknown' : hasChanged ? 'applied' : 'changed nothing', by: first };
-  if (hasEffect(end) || end.record.effect === 'applied') return { fate: 'applied', by: first };
+  if (isApplied) return { fate: 'applied', by: first };
   if (end.record.effect !== 'none') return { fate: 'unknown', by: first };
   // Otherwise the store has declined to commit, as Redis does after WATCH.
   return { fate: /^(?:ROLLBACK|DISCARD|abort)/i.test(end.record.name ?? '') ? 'rolled back' : 'refused', by: first };
