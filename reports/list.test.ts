@@ -50,7 +50,7 @@ describe('the end of a run in the terminal', () => {
     const course = smallResult({ verdict: 'unknown', summary: 'worker ended by itself.' });
     const remarks = [...Array.from({ length: 9 }, (_, number) => `notice ${number}`), ...own];
     const text = end(smallInput({ shop: lost, course }, { evidence: { history }, run: { remarks } }));
-    expect(text).toContain('\n\n  ? Worker ended by itself.\n  Note: Notice 0.\n');
+    expect(text).toContain('\n\n  Note: Worker ended by itself.\n  Note: Notice 0.\n');
   });
 
   it('says what was violated, when, and during which fault; then the verdict, the report and the command', () => {

@@ -15,6 +15,7 @@ import {
   explorationIn,
   explorationParagraphs,
   findingsFile,
+  headlineLines,
   loadParagraphs,
   loadViewIn,
   recheckLines,
@@ -114,7 +115,10 @@ export function listReport(
       // The verdict of a few faults would be taken for that of the system.
       load?.rechecked.length
         ? [...recheckLines(load, style), story.figures]
-        : verdictLines(input, totalsOf(story, load) + story.figures, paint),
+        : [
+            ...verdictLines(input, totalsOf(story, load) + story.figures, paint),
+            ...(load?.explainsVerdict ? headlineLines(load, style) : []),
+          ],
       [...testedLines(input, paint), ...wayForward(input, load, out.reporters ?? [], paint)],
     ];
     const lines = linesOf(parts);
@@ -275,7 +279,9 @@ function doubtLines(
     ...shown.flatMap((text, at) =>
       reasons.includes(text)
         ? marked(paint('doubt', verdictMark.unknown), withoutChecker(text), linesAt(at))
-        : wrapText(escapeLine(text), width - 8, linesAt(at)).map((line, row) => (row > 0 ? '      ' : 'Note: ') + line),
+        : wrapText(escapeLine(withoutChecker(text)), width - 8, linesAt(at)).map(
+            (line, row) => (row > 0 ? '      ' : 'Note: ') + line,
+          ),
     ),
     ...(more > 0
       ? [

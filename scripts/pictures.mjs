@@ -21,10 +21,14 @@ const systems = {
     flags: ['--target-option', 'PAYMENT_KEYS=off', '--horizon', '4', '--', 'sh', 'place-order.sh'],
     draw: async (run) => ({
       story: terminalPicture(
-        excerpt(run, [
-          [/^✗ 1 /, /^\+ /],
-          [/^client /, /sent twice$/],
-        ]),
+        excerpt(
+          run,
+          [
+            [/^✗ 1 /, /^\+ /],
+            [/^client /, /sent twice$/],
+          ],
+          ['--verbose'],
+        ),
       ),
       seams: terminalPicture(await tableOf(run)),
       proxies: proxiesPicture(explorationOf(run).journeys[0].seams),
@@ -35,10 +39,14 @@ const systems = {
     flags: ['--target', './target.ts', '--only', 'seat: race', '--fail-fast'],
     draw: (run) => ({
       race: terminalPicture(
-        excerpt(run, [
-          [/^✗ 1 /, /^\+ .*seats/],
-          [/^ann +│/, /│ POST /],
-        ]),
+        excerpt(
+          run,
+          [
+            [/^✗ 1 /, /^\+ .*seats/],
+            [/^ann +│/, /│ POST /],
+          ],
+          ['--verbose'],
+        ),
       ),
     }),
   },

@@ -9,7 +9,7 @@ const completionRequest = '--get-yargs-completions';
 
 const examples: readonly Example[] = [
   {
-    line: "harness test --nemesis all --start 'npm run dev' -- sh order.sh",
+    line: "harness test --start 'npm run dev' -- sh order.sh",
     explanation: 'say how your application starts, if no compose file or Procfile does',
   },
   { line: 'harness explore -- npx playwright test', explanation: 'try every failure at every request of these tests' },

@@ -135,7 +135,7 @@ function objectionOf(name: string, result: CheckResult, claim: Claim, { evidence
     const outages = evidence.effects?.findings.filter((one) => one.isOutage && isViolation(one)) ?? [];
     const causes = [...own.map(({ data }) => data?.['fault']), ...outages.map(({ fault }) => fault)];
     return faults.some(({ id, nemesis }) => nemesis === 'retry-storm' && causes.includes(id))
-      ? { state: 'violated', summary: 'Violated under retry-storm (recovery).' }
+      ? { state: 'violated', summary: 'Violated under retry-storm: the system did not recover.' }
       : unknown(`The system did not recover from ${nemeses}.`);
   }
   if (!isShared || own.length > 0) return { state: 'violated', summary: `Violated${nemeses && ` under ${nemeses}`}.` };

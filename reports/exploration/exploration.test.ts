@@ -71,6 +71,7 @@ describe('an exploration in the terminal', () => {
              Accepted in explore.accepted.yaml: it is refunded.
 
         ✗ INVALID  3 findings: 1 broken, 1 to review, 1 accepted. 5 trials at 2 seams in 1.5 s.
+          Doubled: payments kind=capture is there twice
 
         Findings   runs/register/1/findings.md
         Files      runs/register/1

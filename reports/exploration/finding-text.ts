@@ -11,7 +11,7 @@ const requestLengthMax = 50;
 const otherFaultsMax = 3;
 
 /** The most lines of a short finding, and of its parts. */
-const short = { all: 15, title: 3, sentence: 3, quotes: 4, advice: 3, rows: 3, other: 2 };
+const short = { all: 15, title: 3, sentence: 4, quotes: 4, advice: 3, rows: 3, other: 2 };
 
 /** A crash that the accept file doesn't forbid is neither broken nor accepted. */
 export const markOf = ({ verdict, endings }: ShownFinding): string =>
@@ -52,8 +52,8 @@ export function shortFindingLines(finding: ShownFinding, style: TextStyle): read
   };
   const quotes = ifRoom((finding.quotes ?? []).flatMap(plain), short.quotes);
   const stack = ifRoom(stackLines(finding, style), short.rows);
+  const standing = ifRoom(quietLines(lead?.standing ?? '', style), short.quotes);
   const rows = ifRoom(lead ? wrongRowLines(lead, style) : [], short.rows);
-  const standing = ifRoom(quietLines(lead?.standing ?? '', style), short.rows);
   const how = ifRoom(quietLines(lead?.story?.gist ?? '', style), short.other);
   const sites = [site ?? [], ifRoom(furtherSites, furtherSites.length)].flat();
   const others = ifRoom(otherFaultLines(finding, style), short.other);

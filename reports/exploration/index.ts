@@ -10,6 +10,7 @@ export {
   endingText,
   explorationParagraphs,
   findingText,
+  headlineLines,
   loadParagraphs,
   plainStyle,
   recheckLines,

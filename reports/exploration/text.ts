@@ -54,9 +54,9 @@ function paragraphsOf(view: ExplorationView, style: TextStyle, layout: Layout): 
   const quiet = (line: string): string => paint('quiet', line);
   const note = (title: string, text: string): readonly string[] =>
     clipped(hanging(quiet(title), title.length, text, quiet), layout.noteLinesMax);
-  const shown = view.findings.slice(0, layout.findingsMax);
-  // It is told also behind a finding about money.
-  const failing = shown.findIndex(({ verdict, isSettled }) => verdict === 'invalid' && !isSettled);
+  // What fails the run is told also behind findings about money.
+  const failing = view.findings.findIndex(({ verdict, isSettled }) => verdict === 'invalid' && !isSettled);
+  const shown = view.findings.slice(0, Math.max(layout.findingsMax, failing + 1));
   const isTold = (at: number): boolean => at === failing || (at < failing ? at + 1 : at) < layout.toldMax;
   const more = view.findings.length - shown.length;
   return [
@@ -108,10 +108,16 @@ export function conclusionLines(view: ExplorationView, verdict: Verdict, style: 
   const word = `${verdictMark[verdict]} ${verdict.toUpperCase()}${view.scope}`;
   return [
     ...hanging(`${paint(verdictTone[verdict], paint('strong', word))}  `, word.length + 2, view.figures),
-    // That of a finding stands just above.
-    ...(view.worst ? [] : hanging('  ', 2, view.headline, (line) => paint('strong', line))),
+    ...headlineLines(view, style),
   ];
 }
+
+/** A single finding stands just above the verdict. Of several, the worst may have left the screen. */
+export const headlineLines = (
+  { worst, findings, headline }: ExplorationView,
+  { paint }: TextStyle,
+): readonly string[] =>
+  worst && findings.length === 1 ? [] : hanging('  ', 2, headline, (line) => paint('strong', line));
 
 export function recheckLines({ rechecked }: ExplorationView, { paint }: TextStyle): readonly string[] {
   return rechecked.flatMap(({ id, headline, result, why }) => {

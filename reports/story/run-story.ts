@@ -24,7 +24,7 @@ export interface RunStory {
   readonly held: readonly string[];
   /** What the run could not tell, one sentence each. */
   readonly doubts: readonly string[];
-  /** Those of them that keep the run from being valid. */
+  /** Those of them that make the verdict `unknown`. */
   readonly reasons: readonly string[];
   /** Those that change no decision. */
   readonly asides: readonly string[];
@@ -122,7 +122,7 @@ function doubtsOf(input: ReportInput): Pick<RunStory, 'doubts' | 'reasons'> {
         : [`${baseline} of operations failed before the first fault, so when customers noticed is unknown.`]),
       ...remarks.filter((remark) => !isCause(remark)),
     ],
-    reasons: [...(verdict.verdict === 'unknown' ? causes : []), ...undecided, ...decisive.map(remarkSentence)],
+    reasons: verdict.verdict === 'unknown' ? [...causes, ...undecided, ...decisive.map(remarkSentence)] : [],
   };
 }
 

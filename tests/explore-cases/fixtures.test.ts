@@ -12,7 +12,7 @@ it.runIf(hasOwnNetworksAnd('redis-server', 'curl'))('a command hides no second c
     options: { BUG: 'pay' },
     more: ['--nemesis', 'lost-response:from=api:to=cache,retry-storm', '--fail-fast'],
   });
-  expect(stdout.replace(/\s+/g, ' ')).toMatch(/DOUBLED.*cache\/paid.*Customers come one at a time/);
+  expect(stdout.replace(/\s+/g, ' ')).toMatch(/Customers come one at a time.*DOUBLED.*cache\/paid/);
   expect(stdout.replace(/\s+/g, ' ')).toMatch(/retry storms are untested, because/i);
   expect(code, stdout).toBe(1);
 

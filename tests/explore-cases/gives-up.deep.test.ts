@@ -49,7 +49,7 @@ describe.runIf(hasOwnNetworksAnd('psql'))('a caller that gives up', patient, () 
   });
 
   it('is not offered to accept a charge that stays behind a failed order', async () => {
-    const { stdout } = await givingUp('takes-silence-for-decline', atCharge);
+    const { stdout } = await givingUp('takes-silence-for-decline', atCharge, '--verbose');
     expect(stdout).toMatch(/PAID FOR NOTHING/);
     expect(stdout).not.toContain('If this ending is right');
   });

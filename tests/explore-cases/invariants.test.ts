@@ -10,6 +10,6 @@ run("finds an invoice for another customer's order, and shows its row", async ()
   const { code, stdout } = await (await projectOf('wrong-invoice')).test({ ...flags, failFast: true });
   const text = stdout.replace(/\s+/g, ' ');
   expect(text).toMatch(/CHECK FAILED: the invariant "An invoice is for an order of the same customer" is broken/);
-  expect(text).toMatch(/Its query returns: customer=\$id owner=\w+/);
+  expect(text).toMatch(/customer=\$id owner=\w+/);
   expect(code, stdout).toBe(1);
 });

@@ -12,7 +12,12 @@ describe.runIf(hasOwnNetworksAnd('psql'))('a retry that overlaps its first try',
   it('is among the first twenty trials of the default plan, and its finding has a test that fails', async () => {
     const project = await projectOf('overlapping-retry');
     // A double click would show this bug too, and may come first.
-    const { code, stdout } = await project.test({ command, horizon: '2s', failFast: true, more: ['--skip', 'race'] });
+    const { code, stdout } = await project.test({
+      command,
+      horizon: '2s',
+      failFast: true,
+      more: ['--skip', 'race', '--verbose'],
+    });
     const text = stdout.replace(/\s+/g, ' ');
     expect(text).toMatch(/DOUBLED.*INSERT payments \(payments → db\) is slow, and the caller of payments tries again/);
     expect([code, Number(/(\d+) of \d+ trials of the plan hit/.exec(text)?.[1]) <= 20]).toEqual([1, true]);

@@ -8,7 +8,7 @@ const flags = { command: 'sh journey.sh', horizon: '1s', only: ['job-error'], fa
 
 describe.runIf(hasOwnNetworksAnd('psql'))('a periodic job that meets an error of its database', () => {
   it('ends its server, and the finding says how to repeat that', async () => {
-    const { code, stdout } = await (await projectOf('periodic-job')).test(flags);
+    const { code, stdout } = await (await projectOf('periodic-job')).test({ ...flags, more: ['--verbose'] });
     const text = stdout.replace(/\s+/g, ' ');
     expect(text).toMatch(/api exits when its periodic DELETE sessions fails once.*Confirmed/);
     expect(text).toMatch(/--only 'journey: job-error api>db DELETE sessions/);

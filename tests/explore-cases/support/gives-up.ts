@@ -6,10 +6,14 @@ export const atCharge = 'lost-responses api>pay.example POST /charges';
 export const atRefund =
   'order: lost-requests api>stock.example POST /holds + lost-response api>pay.example POST /refunds';
 
-export async function givingUp(mode: string, trial: string): Promise<Pick<FinishedRun, 'code' | 'stdout'>> {
+export async function givingUp(
+  mode: string,
+  trial: string,
+  ...more: string[]
+): Promise<Pick<FinishedRun, 'code' | 'stdout'>> {
   const project = await projectOf('gives-up');
   const flags = { options: { MODE: mode }, only: [trial] };
-  const { code, stdout } = await project.test({ ...flags, more: ['--nemesis', 'all', '--fail-fast'] });
+  const { code, stdout } = await project.test({ ...flags, more: ['--nemesis', 'all', '--fail-fast', ...more] });
   return { code, stdout: stdout.replace(/\s+/g, ' ') };
 }
 
