@@ -52,6 +52,8 @@ function isQuick({ words }: Shown): boolean {
   return (
     !words.some(isPlaceholder) &&
     !words.includes('kubernetes') &&
+    // With a customer's command, even a dry run starts the system.
+    !words.includes('--') &&
     !(isOnlyNamed(words) && needArguments.includes(words[0] ?? '')) &&
     (quick.includes(words[0] ?? '') || words.includes('--help') || words.includes('--dry-run'))
   );
