@@ -98,8 +98,9 @@ class Lanes implements OtherLanes {
     return this.#found.promise;
   }
 
-  get findings(): number {
-    return this.#lanes.flatMap(({ process }) => process.messages).filter(({ is }) => is === 'confirmed').length;
+  get findings(): readonly string[] {
+    const messages = this.#lanes.flatMap(({ process }) => process.messages);
+    return messages.flatMap((message) => (message.is === 'confirmed' ? message.ending : []));
   }
 
   get leftovers(): readonly string[] {

@@ -52,7 +52,8 @@ export function followJournal(
     if (trial !== load.soak && (result?.verdict ?? 'valid') === 'valid')
       journal([{ is: 'proven', atMs, trial, faults, ...(result && { results: { storms: result } }) }]);
     const news = violations.filter((one) => !known.hasViolation(one));
-    for (const { summary } of news) share.tell({ is: 'confirmed', text: `found, confirmed: ${summary}` });
+    for (const { summary } of news)
+      share.tell({ is: 'confirmed', ending: summary, text: `found, confirmed: ${summary}` });
     if (news.length > 0 && config.failFast) share.stop('a storm is a finding (--fail-fast)');
     if (isMeasured) return;
     const estimate = estimateIn(log);
@@ -66,8 +67,8 @@ export function followJournal(
     if (entry.is === 'planned' && load?.hasPlanned !== false && !isPlanned) onPlanned(log);
     if (entry.is === 'end of trials' && entry.isLast) share.markOver();
     if (entry.is === 'tried') onTried(entry, log);
-    const text = confirmedBy(entry, log, known.has);
-    if (text !== undefined) share.tell({ is: 'confirmed', text });
+    const confirmed = confirmedBy(entry, log, known.has);
+    if (confirmed !== undefined) share.tell(confirmed);
     const result = config.verbose && load === undefined ? resultAfter(entry, log) : undefined;
     if (result !== undefined) observer.note(result);
   };

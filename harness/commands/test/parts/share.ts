@@ -225,7 +225,7 @@ export class Share {
         },
         onPause: async () => {
           await this.#rest(signal);
-          if (!config.isExploration || options.lane || !isReportDue(logOf(), others?.findings ?? 0)) return;
+          if (!config.isExploration || options.lane || !isReportDue(logOf(), others?.findings.length ?? 0)) return;
           await publishSoFar(this.run, await logSoFar(logOf(), others?.all ?? [], this.#choice), this.#io);
         },
       },

@@ -3,7 +3,7 @@ import { escapeOutput } from '../../../../reports/text/escape.ts';
 import { laneMessageIn } from './lanes.ts';
 
 test('a message of a lane survives the escapes of its terminal', () => {
-  const message = { is: 'confirmed', text: 'two\nlines, ##[error] and \u202e' };
+  const message = { is: 'confirmed', ending: 'a', text: 'two\nlines, ##[error] and \u202e' };
   expect(laneMessageIn(escapeOutput(JSON.stringify(message)))).toEqual(message);
 });
 

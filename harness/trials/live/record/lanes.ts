@@ -26,8 +26,8 @@ export interface OtherLanes {
   readonly count: number;
   /** Those that were started. */
   readonly all: readonly OtherLane[];
-  /** How many findings they have confirmed. */
-  readonly findings: number;
+  /** The ids of the endings that they have confirmed, or for a storm its summary. Several lanes may have the same. */
+  readonly findings: readonly string[];
   /** One of them has ended as invalid. */
   readonly haveFound: boolean;
   /** Resolves when that is so, or when one has ended its trials at a finding. */
@@ -88,7 +88,8 @@ export const folderOfLane = ({ claims, lane }: ExploreOptions): string | undefin
 const laneMessage = z.discriminatedUnion('is', [
   z.object({ is: z.enum(['planned', 'resting', 'over', 'loading', 'loaded']) }),
   z.object({ is: z.literal('withdrawn'), why: z.string() }),
-  z.object({ is: z.enum(['sighted', 'confirmed']), text: z.string() }),
+  z.object({ is: z.literal('sighted'), text: z.string() }),
+  z.object({ is: z.literal('confirmed'), text: z.string(), ending: z.string() }),
 ]);
 
 /** What a further lane tells the first at once, as a line of JSON. The verdict comes from its log. */

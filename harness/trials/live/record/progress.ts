@@ -15,16 +15,19 @@ import {
   timeLeftOf,
   waitingIn,
 } from '../../verdict/index.ts';
-import type { OtherLanes } from './lanes.ts';
+import type { LaneMessage, OtherLanes } from './lanes.ts';
 import type { Recorder } from './recorder.ts';
 
 /** A terminal is redrawn many times a second, and the log grows far less often. */
-const figures = new WeakMap<Log, { readonly length: number; readonly estimate: Estimate; readonly found: number }>();
+const figures = new WeakMap<
+  Log,
+  { readonly length: number; readonly estimate: Estimate; readonly found: readonly string[] }
+>();
 
 function figuresOf(log: Log): NonNullable<ReturnType<typeof figures.get>> {
   const known = figures.get(log);
   if (known?.length === log.length) return known;
-  const found = explorationOf(log).endings.filter((ending) => verdictOfEnding(ending) !== 'valid').length;
+  const found = explorationOf(log).endings.flatMap((ending) => (verdictOfEnding(ending) === 'valid' ? [] : ending.id));
   const now = { length: log.length, estimate: estimateIn(log), found };
   figures.set(log, now);
   return now;
@@ -46,7 +49,7 @@ export function progressOf(
   const ownMs = budgetMs === undefined || isUnderLoad(log) ? Math.min(leftMs, budgetLeftMs) : budgetLeftMs;
   return [
     `${done} of ${total} trials${more > 0 ? `, and ${more} more` : ''}`,
-    `${found + (others?.findings ?? 0)} found`,
+    `${new Set([...found, ...(others?.findings ?? [])]).size} found`,
     ...(timesheet.doing === '' ? [] : [timesheet.doing]),
     ...(isOver || ownMs <= 0 ? [] : [`about ${roughly(ownMs)} left`]),
   ];
@@ -64,7 +67,7 @@ export function resultAfter(entry: Entry, log: Log): string | undefined {
 }
 
 /** `undefined`: this entry has confirmed no finding. */
-export function confirmedBy(entry: Entry, log: Log, isKnown?: KnownEndings['has']): string | undefined {
+export function confirmedBy(entry: Entry, log: Log, isKnown?: KnownEndings['has']): LaneMessage | undefined {
   if (entry.is !== 'checked' || entry.check.is !== 'confirmation') return undefined;
   const { of, isOfTrial } = entry.check;
   const id = standingIn(log).find((one) => one.attempt === of.attempt)?.ending.id;
@@ -74,7 +77,7 @@ export function confirmedBy(entry: Entry, log: Log, isKnown?: KnownEndings['has'
   if (ending === undefined || (isOfTrial && trial?.byChance?.includes(ending.id))) return undefined;
   const failures = trial?.failures.map(({ inWords }) => inWords) ?? [];
   const how = !isOfTrial && isKnown?.(ending, ending.trial) ? 'known, and still there' : 'found, confirmed';
-  return `${how}: when ${failures.join(', and ')}, ${ending.summary}`;
+  return { is: 'confirmed', ending: ending.id, text: `${how}: when ${failures.join(', and ')}, ${ending.summary}` };
 }
 
 /** To write a report takes a moment, so it is done for each confirmation, and otherwise once in this time. */
