@@ -79,6 +79,14 @@ from_conda_forge() {
   ln -s "$prefix/$package/bin/$program" "$prefix/bin/$program"
 }
 
+# Neither Debian 12 nor conda-forge has it. Without optimisation, it builds in a few minutes.
+hurl_from_source() {
+  if [ -x "$prefix/bin/hurl" ] || ! has_one_of cargo; then return 0; fi
+  # shellcheck disable=SC2046 # several packages are several words
+  from_debian $(missing_packages libclang-dev libcurl4-openssl-dev libssl-dev libxml2-dev pkg-config)
+  CARGO_PROFILE_RELEASE_OPT_LEVEL=0 CARGO_PROFILE_RELEASE_LTO=false cargo install --quiet --locked --root "$prefix" hurl
+}
+
 # Not linked, because the other tests use Debian's version.
 old_postgresql() {
   local version="$1"
@@ -107,11 +115,11 @@ from_debian $(packages_for_missing "${programs[@]}" "${deep_programs[@]}") $(mis
 [ -d "$prefix/node_modules/newman" ] || npm install --silent --ignore-scripts --prefix "$prefix" "${deep_packages[@]}"
 ln -sf "$prefix/node_modules/.bin/newman" "$prefix/bin/newman"
 from_conda_forge actionlint actionlint
-from_conda_forge hurl hurl
 from_conda_forge k6 k6
 from_conda_forge seaweedfs weed
 from_conda_forge mongodb mongod
 from_conda_forge mysql-server mysqld
+hurl_from_source
 old_postgresql 10
 old_postgresql 11
 [ -d examples/kafka/installed ] || (cd examples/kafka && sh -c "$(node -p "require('./setups.json').fetch")")
