@@ -117,7 +117,7 @@ function standingOf(
     ruling === undefined
       ? { status, standing }
       : { status: `rejected, ${status}`, standing: `Rejected ${reason} ${standing}`.trimEnd() };
-  if (ending.customers !== undefined) return told(...standingUnderLoad(ending, horizon));
+  if ((ending.customers ?? ending.checker) !== undefined) return told(...standingUnderLoad(ending, horizon));
   if (isConfirmed === undefined)
     return told('unconfirmed', `It counts only if it recurs and persists for ${horizon}. That was not tried.`);
   return isConfirmed

@@ -67,6 +67,17 @@ test('a finding says what has confirmed it, or that nothing has', () => {
   expect(findingsMarkdown(loaded({ isConfirmed: false }))).toContain('no repetition has confirmed it');
 });
 
+test('a violation of a checker, such as a storm, is not said to have been repeated or waited for', () => {
+  const ending = endingOf(fault, {
+    isConfirmed: true,
+    checker: 'storms',
+    summary: 'retries amplify the load on a → b',
+  });
+  const text = terminal(loaded({}, { endings: [ending] }));
+  expect(text).toContain('retries amplify');
+  expect(text).not.toMatch(/reproduced|confirmed|still there/i);
+});
+
 test('the last screen has the worst finding, each question in full, and what was not compared', () => {
   const questions = [{ name: 'jobs.tries', text: `${'a long question '.repeat(30)}ends here` }];
   const text = terminal(loaded({}, { questions, notCompared: [{ name: 'sessions', why: 'it is ignored' }] }));
