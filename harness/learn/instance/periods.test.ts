@@ -32,7 +32,7 @@ it.each([
   ['by itself', alone, [71_000, 1]],
   ['by itself at least once', [5, undefined, 5], [71_000, 1]],
   ['beside a stream that is always open', [9000, 80_000, 151_000], [71_000, 1]],
-  ['only when it has just been called', [5, 5, 5], [0, 0]],
+  ['each time just after a call, as on a busy node', [5, 5, 5], [71_000, 1]],
 ])('a node sends a statement at equal gaps, %s', (_, callsAgoMs, expected) => {
   expect(periodOf({ name: 'SELECT keys' }, callsAgoMs)).toEqual(expected);
 });

@@ -2,7 +2,6 @@
  * Watches for background jobs during the whole run, beside the trials. The watch of the idle system lasts only one
  * horizon, so it can't know the period of a job that runs once a minute.
  */
-import type { RequestView } from '../../../core/contracts/links.ts';
 import type { TrafficRecord } from '../../../core/evidence/index.ts';
 import { hasFailed } from '../../../core/evidence/storm.ts';
 import { maxOf, minOf } from '../../../core/util/extremes.ts';
@@ -19,10 +18,6 @@ interface Series {
   readonly firstAt: number;
   /** The first has not directly followed a failure of its node, or work for a customer. */
   readonly isUnprompted: boolean;
-  /**
-   * Each came while its node served a request. Faults may cause those at equal gaps, and a timer would be the caller's.
-   */
-  isCalled: boolean;
   last: TrafficRecord;
   /** The latest such request, also for a customer, and whatever it has found. */
   sentAt: number;
@@ -54,9 +49,8 @@ const isEmptyClaim = ({ isEmpty, name = '' }: TrafficRecord): boolean =>
   isEmpty === true && name !== 'EMPTY' && !onlyFramesTransaction(name);
 
 /** `undefined`: customers or faults may have caused its requests, or a start. */
-function everyMsOf({ lifeFrom, firstAt, rounds, gapMs, periodMs, idleGapMs, isCalled }: Series): number | undefined {
+function everyMsOf({ lifeFrom, firstAt, rounds, gapMs, periodMs, idleGapMs }: Series): number | undefined {
   if (idleGapMs > 0) return idleGapMs;
-  if (isCalled) return undefined;
   const { least, step, off } = slowTimerMs;
   const isRound = rounds === 2 && gapMs + off >= least && (gapMs + off) % step <= 2 * off;
   const ms = periodMs || (isRound ? gapMs : 0);
@@ -95,11 +89,9 @@ export class Periods {
     const series = known ?? {
       ...{ signature, lifeFrom, firstAt: receivedAt, sentAt: receivedAt, calmFrom: receivedAt, last: record },
       isUnprompted: msOf(receivedAt - (this.#promptedAt.get(from) ?? 0)) > promptMs,
-      isCalled: true,
       ...{ rounds: 1, gapMs: 0, periodMs: 0, idleGapMs: 0 },
     };
     const gapMs = msOf(receivedAt - series.last.receivedAt);
-    series.isCalled &&= this.#isServing(record);
     if (gapMs >= roundMs) {
       if (Math.abs(gapMs - series.gapMs) <= jitter * gapMs) series.periodMs = gapMs;
       series.gapMs = gapMs;
@@ -109,13 +101,6 @@ export class Periods {
     if (msOf(receivedAt - series.calmFrom) >= roundMs) series.idleGapMs = Math.max(series.idleGapMs, gapMs);
     series.last = record;
     this.#series.set(key, series);
-  }
-
-  /** Has its node just been called? A stream or a long poll is always open, and explains nothing. */
-  #isServing({ from, receivedAt }: TrafficRecord): boolean {
-    const isRecentCall = (call: RequestView): boolean =>
-      call.edge.to === from && call.purpose === 'work' && msOf(receivedAt - call.receivedAt) < roundMs;
-    return this.#system.plane.inFlight().some(isRecentCall);
   }
 
   #lifeFrom(node: string): number {
@@ -139,11 +124,7 @@ export class Periods {
   longestMs(ofCustomers: ReadonlySet<string>): number {
     return maxOf([
       0,
-      ...this.#series
-        .values()
-        .map(({ signature, periodMs, isCalled, idleGapMs }) =>
-          (isCalled && idleGapMs === 0) || ofCustomers.has(signature) ? 0 : periodMs,
-        ),
+      ...this.#series.values().map(({ signature, periodMs }) => (ofCustomers.has(signature) ? 0 : periodMs)),
     ]);
   }
 
