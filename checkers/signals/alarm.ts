@@ -5,6 +5,7 @@
  */
 
 import type { FaultRecord, RunWindow } from '../../core/evidence/index.ts';
+import type { Alarm } from '../../core/evidence/signals.ts';
 import { maxOf } from '../../core/util/extremes.ts';
 import type { Reading, Signal } from './readings.ts';
 
@@ -18,17 +19,6 @@ export interface Baseline {
   readonly mean: number;
   readonly deviation: number;
   readonly readings: number;
-}
-
-export interface Alarm {
-  /** Since when the signal has been unsettled: earlier than `beganAt` if it only dipped below its threshold between. */
-  readonly unsettledAt: number;
-  /** When its first reading was taken. */
-  readonly beganAt: number;
-  /** When it would have been raised. */
-  readonly raisedAt: number;
-  /** When its last reading was taken. */
-  readonly endedAt: number;
 }
 
 export function cleanWindows(windows: readonly RunWindow[]): readonly RunWindow[] {

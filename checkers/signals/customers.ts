@@ -10,18 +10,24 @@ import { pairCalls, type RecordedCall } from '../evidence/index.ts';
 import { intendedAt } from '../latency.ts';
 import { cleanWindows } from './alarm.ts';
 
-/** Sorted, nanoseconds. */
-export function noticedAt(history: readonly Operation[], windows: readonly RunWindow[]): readonly number[] {
-  const calls = pairCalls(history);
+/** By kind of operation: the longest that one took without faults. */
+export function longestIn(history: readonly Operation[], windows: readonly RunWindow[]): ReadonlyMap<string, number> {
   const clean = cleanWindows(windows);
   const longest = new Map<string, number>();
-  for (const call of calls) {
+  for (const call of pairCalls(history)) {
     const { invocation, completion } = call;
     const at = intendedAt(call);
     if (completion?.type !== 'ok' || !clean.some(({ from, to }) => at >= from && completion.time < to)) continue;
     longest.set(invocation.f, Math.max(longest.get(invocation.f) ?? 0, completion.time - at));
   }
-  return calls.flatMap((call) => momentsOf(call, longest.get(call.invocation.f))).sort((a, b) => a - b);
+  return longest;
+}
+
+/** Sorted, nanoseconds. */
+export function noticedAt(history: readonly Operation[], longest: ReadonlyMap<string, number>): readonly number[] {
+  return pairCalls(history)
+    .flatMap((call) => momentsOf(call, longest.get(call.invocation.f)))
+    .sort((a, b) => a - b);
 }
 
 function momentsOf(call: RecordedCall, longest: number | undefined): readonly number[] {

@@ -4,18 +4,23 @@
  *
  * This judges the metrics, not the target, so it is never `invalid`. A signal that also raised an alarm without a fault
  * is not trusted: an operator would have silenced it.
+ *
+ * Only the first lane is sure to have a time without faults, so its thresholds hold for all lanes and shards.
  */
 
 import { faultsOfWhole } from '../../core/evidence/coverage.ts';
-import type { FaultRecord, RunEvidence } from '../../core/evidence/index.ts';
+import type { FaultRecord, RunEvidence, SignalSample } from '../../core/evidence/index.ts';
+import type { PartHistory } from '../../core/evidence/run.ts';
 import { isFromProxies } from '../../core/evidence/signals.ts';
+import { type Timeline, timelinesOf } from '../../core/evidence/timelines.ts';
 import type { CheckResult, Evidence } from '../../core/history/index.ts';
 import { counted } from '../../core/util/counted.ts';
+import { defined } from '../../core/util/defined.ts';
 import { minOf } from '../../core/util/extremes.ts';
 import { doubtOfBaseline } from '../baseline.ts';
 import type { Checker } from '../checker.ts';
-import { type Alarm, alarmsIn, type Baseline, cleanAlarms, cleanWindows, normalOf, thresholdOf } from './alarm.ts';
-import { noticedAt } from './customers.ts';
+import { alarmsIn, type Baseline, cleanAlarms, cleanWindows, normalOf, thresholdOf } from './alarm.ts';
+import { longestIn, noticedAt } from './customers.ts';
 import { readSignals, type Signal } from './readings.ts';
 
 const question = 'Which signal would have caught each failure first, and how long before a customer noticed?';
@@ -23,8 +28,8 @@ const question = 'Which signal would have caught each failure first, and how lon
 export const signals: Checker = { name: 'signals', question, subject: 'run', applies: canTell, check: checkSignals };
 
 function canTell(evidence: RunEvidence): boolean {
-  const { faults, signals: samples, windows } = evidence;
-  if (faults.length === 0 || doubtOfBaseline(evidence) !== undefined) return false;
+  const { signals: samples, windows } = evidence;
+  if (faultsOfWhole(evidence).length === 0 || doubtOfBaseline(evidence) !== undefined) return false;
   // Nobody has asked for the proxies' signals, so too few of them must not make a run unknown.
   if (samples.every(isFromProxies))
     return readSignals(samples).signals.some((signal) => normalOf(signal, windows) !== undefined);
@@ -32,40 +37,52 @@ function canTell(evidence: RunEvidence): boolean {
   return samples.some((one) => !isFromProxies(one) && clean.some(({ from, to }) => one.time >= from && one.time < to));
 }
 
-/** A signal with its baseline and its alarms. */
 interface JudgedSignal {
   readonly signal: Signal;
   readonly baseline: Baseline;
   readonly falseAlarms: number;
-  readonly alarms: readonly Alarm[];
+}
+
+type Alarms = NonNullable<PartHistory['alarms']>;
+
+function judgedSignalsOf({ signals: samples, windows, faults }: RunEvidence): readonly JudgedSignal[] {
+  return readSignals(samples).signals.flatMap((signal) => {
+    const baseline = normalOf(signal, windows);
+    return baseline ? { signal, baseline, falseAlarms: cleanAlarms(signal, windows, baseline, faults) } : [];
+  });
+}
+
+/** `samples`: those of `first`, or of a further part of its plan. */
+export function alarmsAmong(samples: readonly SignalSample[], first: RunEvidence): Alarms {
+  const readings = new Map(readSignals(samples).signals.map((one) => [one.name, one.readings]));
+  return Object.fromEntries(
+    judgedSignalsOf(first).map(({ signal, baseline }) => [
+      signal.name,
+      alarmsIn(signal, readings.get(signal.name) ?? [], baseline),
+    ]),
+  );
 }
 
 export function checkSignals(evidence: RunEvidence): CheckResult {
-  const { faults, windows, history } = evidence;
-  const { signals: read, interval, tie } = readSignals(evidence.signals);
-  const judged = read.flatMap((signal): readonly JudgedSignal[] => {
-    const baseline = normalOf(signal, windows);
-    if (baseline === undefined) return [];
-    return [
-      {
-        signal,
-        baseline,
-        falseAlarms: cleanAlarms(signal, windows, baseline, faults),
-        alarms: alarmsIn(signal, signal.readings, baseline),
-      },
-    ];
+  const { interval, tie } = readSignals(evidence.signals);
+  const judged = judgedSignalsOf(evidence);
+  const longest = longestIn(evidence.history, evidence.windows);
+  const stories = timelinesOf(evidence).flatMap((timeline) => {
+    const { part, history, faults } = timeline;
+    const alarms = part === undefined ? alarmsAmong(evidence.signals, evidence) : timeline.alarms;
+    if (alarms === undefined) return [];
+    const seen = { part, judged, alarms, noticed: noticedAt(history, longest), tie };
+    return faults.map((fault) => storyOf(fault, horizonOf(fault, timeline, interval), seen));
   });
-  const noticed = noticedAt(history, windows);
-  const stories = faults.map((fault) => storyOf(fault, horizonOf(fault, evidence, interval), judged, noticed, tie));
   const caught = stories.filter(({ first }) => first.length > 0).length;
   const all = faultsOfWhole(evidence).length;
   const examined = {
     samples: evidence.signals.length,
     signals: judged.length,
     faults: all,
-    ...(all > faults.length && { sampled: faults.length }),
+    ...(all > stories.length && { sampled: stories.length }),
     caught,
-    missed: faults.length - caught,
+    missed: stories.length - caught,
     trustedSignals: judged.filter(({ falseAlarms }) => falseAlarms === 0).length,
   };
   const result = (verdict: CheckResult['verdict'], summary: string): CheckResult => ({
@@ -81,15 +98,15 @@ export function checkSignals(evidence: RunEvidence): CheckResult {
       'unknown',
       'No signal was sampled often enough in a clean window, so there is no baseline to compare with.',
     );
-  if (faults.length === 0) return result('unknown', 'There was no fault to catch.');
-  if (all > faults.length)
+  if (stories.length === 0) return result('unknown', 'There was no fault to catch.');
+  if (all > stories.length)
     return result(
       'valid',
-      counted`Signals were compared during ${faults.length} of ${all} faults, and ${caught} of those [was|were] caught by one that raised no false alarm.`,
+      counted`Signals were compared during ${stories.length} of ${all} faults, and ${caught} of those [was|were] caught by one that raised no false alarm.`,
     );
   return result(
     'valid',
-    `${faults.length === 1 ? (caught === 1 ? 'The fault was' : 'The fault was not') : `${caught} of ${faults.length} faults were`} caught by a signal that raised no false alarm. ${stories[0]?.evidence.summary ?? ''}`.trim(),
+    `${stories.length === 1 ? (caught === 1 ? 'The fault was' : 'The fault was not') : `${caught} of ${stories.length} faults were`} caught by a signal that raised no false alarm. ${stories[0]?.evidence.summary ?? ''}`.trim(),
   );
 }
 
@@ -109,7 +126,7 @@ const intervalsToAlarm = 3;
 /** A fault can be detected until the next fault begins, or until the clean window after all faults. */
 function horizonOf(
   { startedAt, healedAt = startedAt }: FaultRecord,
-  { faults, windows }: RunEvidence,
+  { faults, windows }: Timeline,
   interval: number,
 ): Horizon {
   const next = faults.map((fault) => fault.startedAt).filter((at) => at > startedAt && at >= healedAt);
@@ -131,19 +148,23 @@ interface Story {
   readonly evidence: Evidence;
 }
 
-function storyOf(
-  fault: FaultRecord,
-  { from, to, followsFault }: Horizon,
-  judged: readonly JudgedSignal[],
-  noticed: readonly number[],
-  tie: number,
-): Story {
+/** What one lane or shard has shown. */
+interface Seen {
+  readonly part: string | undefined;
+  readonly judged: readonly JudgedSignal[];
+  readonly alarms: Alarms;
+  readonly noticed: readonly number[];
+  readonly tie: number;
+}
+
+function storyOf(fault: FaultRecord, { from, to, followsFault }: Horizon, seen: Seen): Story {
+  const { part, judged, alarms, noticed, tie } = seen;
   const detectedMs = new Map<string, number>();
   const trusted = new Map<string, number>();
-  for (const { signal, alarms, falseAlarms } of judged) {
+  for (const { signal, falseAlarms } of judged) {
     // An alarm that began before the fault was not caused by it, nor is one of a signal that has not settled since an
     // earlier fault.
-    const alarm = alarms.find(
+    const alarm = alarms[signal.name]?.find(
       ({ unsettledAt, beganAt, raisedAt }) => (followsFault ? unsettledAt : beganAt) >= from && raisedAt < to,
     );
     if (alarm === undefined) continue;
@@ -163,6 +184,7 @@ function storyOf(
       data: {
         fault: fault.id,
         nemesis: fault.nemesis,
+        ...defined({ part }),
         injectedAt: from,
         first,
         firstMs: first.length === 0 ? null : soonestMs,

@@ -13,7 +13,7 @@ import type { JourneysEvidence } from './journeys.ts';
 import type { LinkLoad } from './link-load.ts';
 import type { LogRecord, NodeOutput } from './logs.ts';
 import type { RecoveryEvidence } from './recovery.ts';
-import type { SignalSample } from './signals.ts';
+import type { Alarm, SignalSample } from './signals.ts';
 import type { TrafficRecord } from './traffic.ts';
 
 /** A phase of the run: clean windows give baselines, `faults` is where faults may be active. */
@@ -36,6 +36,8 @@ export interface PartHistory {
   readonly part: string;
   readonly history: readonly Operation[];
   readonly windows: readonly RunWindow[];
+  /** By signal: when it was beyond the threshold that the first part has learned. Absent: none was sampled. */
+  readonly alarms?: Readonly<Record<string, readonly Alarm[]>>;
 }
 
 export interface EvidenceNode {

@@ -10,6 +10,18 @@ export interface SignalSample {
   readonly value?: number;
 }
 
+/** A signal was beyond its threshold. */
+export interface Alarm {
+  /** Since when the signal has been unsettled: earlier than `beganAt` if it only dipped below its threshold between. */
+  readonly unsettledAt: number;
+  /** When its first reading was taken. */
+  readonly beganAt: number;
+  /** When it would have been raised. */
+  readonly raisedAt: number;
+  /** When its last reading was taken. */
+  readonly endedAt: number;
+}
+
 /** The signals that the harness takes from its proxies, so that a target needn't export any. */
 export const proxySignals = {
   /** Gauges with the label `link`, such as `api->db`. */

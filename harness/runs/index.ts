@@ -70,6 +70,7 @@ export {
   readRun,
   readRunSetup,
   readStoredConfig,
+  readStoredSignals,
   secretsOfStored,
 } from './stored/saved-run.ts';
 export { lengthMs, readSchedule, scheduleSettings, withRealRequests, writeSchedule } from './stored/schedule-file.ts';

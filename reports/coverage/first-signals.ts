@@ -12,6 +12,8 @@ import type { ReportInput } from '../types.ts';
 /** One fault, or several that began together. Times are nanoseconds since the first of them began. */
 export interface Sample {
   readonly faults: readonly string[];
+  /** A further lane or shard, whose clock `injectedAt` is of. */
+  readonly part?: string | undefined;
   readonly injectedAt: number;
   /** The lines of the signals that were first, such as `link_error_ratio{link:api->db}`. Several are a tie. */
   readonly first: readonly string[];
@@ -36,6 +38,7 @@ export interface FirstSignal {
 const detection = z.object({
   fault: z.string().default(''),
   nemesis: z.string(),
+  part: z.string().optional(),
   injectedAt: z.number(),
   first: z.array(z.string()),
   firstMs: z.number().nullable(),
@@ -52,11 +55,11 @@ export function firstSignalsIn({ verdict, evidence }: ReportInput): readonly Fir
     ({ data }) => detection.safeParse(data).data ?? [],
   );
   if (detections.length === 0) return [];
-  const kinds = Map.groupBy(burstsOf(detections), (burst) =>
+  const kinds = Map.groupBy([...Map.groupBy(detections, ({ part }) => part).values()].flatMap(burstsOf), (burst) =>
     listOf([...new Set(burst.map(({ nemesis }) => nemesis))].sort()),
   );
   const judged = [...kinds].map(([kind, bursts]) => firstSignalOf(kind, bursts.map(sampleOf)));
-  // Only the signals of the first lane are compared.
+  // A run that was resumed has no signals of the trials before.
   const unsampled = [...new Set(faultsOfWhole(evidence).map(({ nemesis }) => nemesis))]
     .filter((nemesis) => !detections.some((one) => one.nemesis === nemesis))
     .map((kind) => ({ ...firstSignalOf(kind, []), sentence: `${kind}: no signal was sampled during it.` }));
@@ -80,6 +83,7 @@ function sampleOf(burst: readonly Detection[]): Sample {
   const alarmNs = minOf(burst.map((one) => after(one, one.firstMs)));
   return {
     faults: burst.map(({ fault }) => fault),
+    part: burst[0]?.part,
     injectedAt,
     first: [...new Set(burst.flatMap((one) => (after(one, one.firstMs) === alarmNs ? one.first : [])))],
     alarmNs,

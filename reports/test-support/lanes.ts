@@ -80,14 +80,19 @@ export const firstLane = (): RunEvidence =>
     { signals: Array.from({ length: 120 }, (_, at) => signalsAt(at / 2)).flat() },
   );
 
+/** Another node takes over a second after each pause has begun. */
+const takeoversAt = (at: number): RunEvidence['signals'][number] => ({
+  ...{ time: at * second, node: 'proxies', name: 'takeovers_total', labels: { role: 'worker' } },
+  value: pausesOfSecondLane.filter((began) => at >= began + 1).length,
+});
+
+const pausesOfSecondLane = [15, 18, 21, 24, 27, 33];
+
 export const secondLane = (): RunEvidence =>
   laneOf(
-    [
-      faultAt('kill', 11, 1),
-      faultAt('kill', 13, 1),
-      ...[15, 18, 21, 24, 27, 33].map((at) => faultAt('pause-leader', at, 2)),
-    ],
+    [faultAt('kill', 11, 1), faultAt('kill', 13, 1), ...pausesOfSecondLane.map((at) => faultAt('pause-leader', at, 2))],
     700,
+    { signals: Array.from({ length: 70 }, (_, at) => takeoversAt(at / 2)) },
   );
 
 /** Each number that a report gives for the same thing. A consistent one has one for each. */

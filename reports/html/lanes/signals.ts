@@ -15,7 +15,9 @@ import type { Frame } from './frame.ts';
 import type { Lane } from './lane.ts';
 import { triangleAt } from './signs.ts';
 
+/** Graphs show only the first lane. */
 const detection = z.object({
+  part: z.undefined().optional(),
   injectedAt: z.number(),
   detectedMs: z.record(z.string(), z.number().nullable()),
 });
@@ -54,7 +56,7 @@ export function judgedSignals({ verdict, evidence }: ReportInput): JudgedSignals
   const found = verdict.checkers['signals']?.evidence ?? [];
   const rows = found.flatMap(({ data }) => table.safeParse(data).data?.signals ?? []);
   const detections = found.flatMap(({ data }) => detection.safeParse(data).data ?? []);
-  if (rows.length === 0 || detections.length === 0) return undefined;
+  if (rows.length === 0) return undefined;
   const readings = new Map(readSignals(evidence.signals).signals.map((signal) => [signal.name, signal.readings]));
   const signals = rows
     .map(({ signal, threshold, cleanAlarms, detected, first }) => ({
@@ -65,7 +67,7 @@ export function judgedSignals({ verdict, evidence }: ReportInput): JudgedSignals
       detected,
       first,
     }))
-    .filter(({ detected }) => detected > 0)
+    .filter(({ name }) => detections.some(({ detectedMs }) => typeof detectedMs[name] === 'number'))
     .sort(
       (a, b) => b.first - a.first || Number(a.falseAlarms > 0) - Number(b.falseAlarms > 0) || b.detected - a.detected,
     );

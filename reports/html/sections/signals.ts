@@ -3,6 +3,7 @@
  * below it are the single faults, and a graph of each signal.
  */
 
+import { faultsOfWhole } from '../../../core/evidence/coverage.ts';
 import { type FirstSignal, firstSignalsIn, medianOf, type Sample } from '../../coverage/first-signals.ts';
 import { faultName, stormName, unservedBeforeFaults } from '../../story/index.ts';
 import { firstPartOf } from '../../text/first-part.ts';
@@ -24,23 +25,26 @@ const graphPx = 34;
 export const signalsSection: Section = {
   id: 'signals',
   link: 'Signals',
-  title: ({ input }) => `Which signal tells first?${firstPartOf(input.evidence)}`,
+  title: () => 'Which signal tells first?',
   lead: () =>
     'The median time from the start of a fault until a signal raised an alarm. For most, that takes two readings in a row beyond a threshold learned without faults. A sample is one fault, or several that began together.',
   async build(model) {
     const { time, input } = model;
     const [kinds, judged] = [firstSignalsIn(input), judgedSignals(input)];
-    if (judged === undefined || time === undefined) return undefined;
+    if (kinds.length === 0 || judged === undefined || time === undefined) return undefined;
     // Only if the time before the faults was normal: else every customer had noticed something before.
     const hasCustomers = unservedBeforeFaults(input.evidence) === undefined;
-    const samples = kinds.flatMap((one) => one.samples).sort((a, b) => a.injectedAt - b.injectedAt);
+    const samples = kinds.flatMap((one) => one.samples).sort(byPartAndTime);
     const rows = samples.slice(0, samplesMax).map((one) => sampleRow(one, model));
     const more = samples.length - rows.length;
     return html`${tableOf('The first signal for each kind of fault', kinds.map(kindRow), hasCustomers)}
 <details><summary>Each sample</summary>${tableOf('The first signal of each sample', rows, hasCustomers)}${more === 0 ? undefined : html`<p class="small quiet">and ${more} more in <code>verdict.json</code></p>`}</details>
-${await graphsOf(judged, time.frame)}`;
+${await graphsOf(judged, time.frame, firstPartOf(input.evidence))}`;
   },
 };
+
+const byPartAndTime = (a: Sample, b: Sample): number =>
+  (a.part ?? '').localeCompare(b.part ?? '') || a.injectedAt - b.injectedAt;
 
 interface Row {
   readonly name: Markup;
@@ -78,8 +82,8 @@ function kindRow({ kind, signal, wins, samples }: FirstSignal): Row {
 
 function sampleRow(sample: Sample, { input }: ReportModel): Row {
   const [id = '', ...others] = sample.faults;
-  const fault = input.evidence.faults.find((one) => one.id === id);
-  const when = `at ${formatDuration(sample.injectedAt / 1e6)}${others.length === 0 ? '' : `, with ${others.length} more`}`;
+  const fault = faultsOfWhole(input.evidence).find((one) => one.id === id);
+  const when = `at ${formatDuration(sample.injectedAt / 1e6)}${sample.part === undefined ? '' : ` in ${sample.part}`}${others.length === 0 ? '' : `, with ${others.length} more`}`;
   return {
     name: html`${fault === undefined ? id : (stormName(fault) ?? faultName(fault))}<br>${quiet(when)}`,
     signal: sample.first.length === 0 ? quiet('no alarm') : html`${linesInWords(sample.first)}`,
@@ -88,7 +92,11 @@ function sampleRow(sample: Sample, { input }: ReportModel): Row {
   };
 }
 
-async function graphsOf({ signals, detections }: JudgedSignals, frame: Frame): Promise<Markup | undefined> {
+async function graphsOf(
+  { signals, detections }: JudgedSignals,
+  frame: Frame,
+  part: string,
+): Promise<Markup | undefined> {
   if (signals.length === 0) return undefined;
   const lanes = await Promise.all(
     signals.map(async (signal) => {
@@ -97,7 +105,7 @@ async function graphsOf({ signals, detections }: JudgedSignals, frame: Frame): P
       return laneRow({ ...lane, note }, html`${shades(frame, graphPx, 0.002)}${await graph(lane, frame)}`);
     }),
   );
-  return html`<details><summary>The ${signals.length === 1 ? 'signal' : plural(signals.length, 'signal')} that raised an alarm, each with its threshold</summary><div class="lanes links">${lanes}${timeRow(frame)}</div>
+  return html`<details><summary>The ${signals.length === 1 ? 'signal' : plural(signals.length, 'signal')} that raised an alarm, each with its threshold${part}</summary><div class="lanes links">${lanes}${timeRow(frame)}</div>
 ${key([
   ['fault', 'fault'],
   ['signal', 'signal crossed its threshold'],

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { heldChecksInWords } from '../../../../checkers/journeys/index.ts';
+import { firstSignalsIn } from '../../../../reports/coverage/first-signals.ts';
 import { reportPage } from '../../../../reports/html/page.ts';
 import { runEntry } from '../../../../reports/runs/index.ts';
 import { checkersOfLane, repeatedFigures } from '../../../../reports/test-support/lanes.ts';
@@ -24,12 +25,20 @@ it('gives one figure for each thing in the report of two lanes, and that counts 
 
 it('says in the heading of each graph that it shows one lane', () => {
   const headings = [...page.matchAll(/<h2[^>]*>([^<]*) \(first lane\)</g)].map(([, title]) => title);
-  expect(headings).toEqual([
-    'The dashboard',
-    'What happened when',
-    'The load on each link',
-    'Which signal tells first?',
-  ]);
+  expect(headings).toEqual(['The dashboard', 'What happened when', 'The load on each link']);
+  expect(page).toContain('each with its threshold (first lane)</summary>');
+});
+
+it('judges the signals of all lanes, by the thresholds of the first', () => {
+  expect(joined.verdict.checkers['signals']?.examined).toMatchObject({ faults: 15, caught: 8 });
+  expect(joined.verdict.checkers['signals']?.examined).not.toHaveProperty('sampled');
+  expect(firstSignalsIn(joined).map(({ sentence }) => sentence)).toEqual(
+    expect.arrayContaining([
+      'pause-leader: takeovers_total would have caught it first in 6 of 7 samples, after 1.00 s; 1 raised no alarm.',
+      'kill: takeovers_total would have caught it first in 1 of 3 samples, after 500 ms; 2 raised no alarm.',
+    ]),
+  );
+  expect(page).toContain(' in lane-2</span>');
 });
 
 it('keeps the operations of further lanes with the run, but not their keys', async () => {

@@ -1,11 +1,13 @@
-/** One verdict for a run and other parts of its plan. Only that run has a timeline, a load graph and signals. */
+/** One verdict for a run and other parts of its plan. Only that run has a timeline and graphs. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { type Checker, composeVerdict } from '../../../../checkers/index.ts';
+import { alarmsAmong } from '../../../../checkers/signals/index.ts';
 import { allPassed, storms } from '../../../../checkers/storms/index.ts';
 import type { Coverage, CoverageEntry } from '../../../../core/evidence/coverage.ts';
 import type { EffectsEvidence } from '../../../../core/evidence/effects.ts';
 import type { RunEvidence } from '../../../../core/evidence/index.ts';
+import type { PartHistory } from '../../../../core/evidence/run.ts';
 import type { CheckResult, RunVerdict } from '../../../../core/history/index.ts';
 import type { Secrets } from '../../../../core/secrets/index.ts';
 import type { SchedulePlan } from '../../../../nemesis/index.ts';
@@ -50,7 +52,7 @@ export async function join(
   if (own.effects) joinSchedules(path.join(directory, runFiles.schedule), parts);
   // From the file, so that names have the same masks in all parts.
   const log = await logOfPart(directory);
-  const histories = [...(own.parts ?? []), ...parts.flatMap((part) => part.histories ?? [])];
+  const histories = [...(own.parts ?? []), ...parts.flatMap((part) => historiesOf(part, own))];
   const evidence = {
     ...own,
     ...(histories.length > 0 && { parts: histories }),
@@ -58,7 +60,7 @@ export async function join(
     ...(own.coverage && { coverage: joinedCoverage(secrets.shown(own.coverage), parts, whole) }),
   };
   const earlier = entriesOf(log, 'began').flatMap(({ proofs = [] }) => proofs.map(({ results = {} }) => results));
-  const inParts = `the plan was made in ${parts.length + 1} ${whole}s; the graphs and the signals are those of the first`;
+  const inParts = `the plan was made in ${parts.length + 1} ${whole}s; the graphs are those of the first`;
   const ofStorms = [base.verdict.checkers, ...parts.map(({ verdict }) => verdict?.checkers), ...earlier].flatMap(
     (results) => results?.[storms.name] ?? [],
   );
@@ -69,6 +71,13 @@ export async function join(
     inParts,
     remarks: [...(own.effects && parts.length > 0 ? [inParts] : []), ...explorationOf(log).notices],
   };
+}
+
+/** Samples are too many to keep, so only their alarms are. Those of a shard's lanes are known already. */
+function historiesOf({ name, histories = [], signals = [] }: Part, first: RunEvidence): readonly PartHistory[] {
+  return histories.map((one) =>
+    one.part === name && signals.length > 0 ? { ...one, alarms: alarmsAmong(signals, first) } : one,
+  );
 }
 
 function joinedEffects(own: EffectsEvidence, parts: readonly Part[], log: Log): EffectsEvidence {
@@ -169,7 +178,7 @@ async function joinedVerdict(
   const results = { ...verdict.checkers, ...(await composeVerdict(evidence, again, checkLimits)).checkers };
   for (const [name, result] of [...ofParts, ...earlier].flatMap((one) => Object.entries(one))) {
     const own = results[name];
-    // Which signal comes first is a question about one copy of the system.
+    // The signals of all parts are judged by the thresholds of the first.
     if (own === undefined || (name !== 'signals' && gravityOf(result) > gravityOf(own))) results[name] = result;
   }
   const shown = results[storms.name];

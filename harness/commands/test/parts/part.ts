@@ -4,13 +4,13 @@ import path from 'node:path';
 import type { Coverage } from '../../../../core/evidence/coverage.ts';
 import { faultsOfWhole } from '../../../../core/evidence/coverage.ts';
 import type { EffectsEvidence } from '../../../../core/evidence/effects.ts';
-import type { FaultRecord } from '../../../../core/evidence/index.ts';
+import type { FaultRecord, SignalSample } from '../../../../core/evidence/index.ts';
 import type { PartHistory } from '../../../../core/evidence/run.ts';
 import { type Operation, type RunVerdict, readHistory } from '../../../../core/history/index.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import type { PlannedFault, SchedulePlan } from '../../../../nemesis/index.ts';
 import type { RunSummary } from '../../../../reports/index.ts';
-import { readEffects, runFiles } from '../../../runs/index.ts';
+import { readEffects, readStoredSignals, runFiles } from '../../../runs/index.ts';
 import { type Log, type OtherLane, readJournal, seenFrom } from '../../../trials/index.ts';
 import { inPart, type NamedFaults } from '../findings/index.ts';
 
@@ -25,8 +25,9 @@ export interface Part {
   readonly faults: readonly FaultRecord[];
   readonly named: NamedFaults['faults'];
   readonly schedule: readonly PlannedFault[];
-  /** Its own, and those of its lanes. Like `stats`, absent unless it has finished a load. */
+  /** Its own, and those of its lanes. Like the next two, absent unless it has finished a load. */
   readonly histories?: readonly PartHistory[];
+  readonly signals?: readonly SignalSample[];
   readonly stats?: RunSummary['stats'];
 }
 
@@ -59,6 +60,7 @@ export async function readPart(directory: string, name: string): Promise<Part> {
   const run = effects && read<StoredRun>(runFiles.run);
   const ofLoad = run && {
     stats: run.summary.stats,
+    signals: await readStoredSignals(directory),
     histories: [
       {
         part: name,

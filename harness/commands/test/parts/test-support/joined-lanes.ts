@@ -8,7 +8,7 @@ import { checkersOfLane, firstLane, secondLane } from '../../../../../reports/te
 import { smallInput, smallResult } from '../../../../../reports/test-support/small.ts';
 import type { ReportInput } from '../../../../../reports/types.ts';
 import { resolveForTest } from '../../../../config/test-support/index.ts';
-import { checkLimits, secretsOf, sumOfStats } from '../../../../runs/index.ts';
+import { checkLimits, runFiles, secretsOf, sumOfStats } from '../../../../runs/index.ts';
 import { countOperations } from '../../../../runs/judge/summary.ts';
 import { saveRun } from '../../../../runs/stored/saved-run.ts';
 import { addToJournal } from '../../../../trials/index.ts';
@@ -23,8 +23,10 @@ const config = resolveForTest();
 /** With the files that `harness serve` needs. */
 export async function storeRun(input: ReportInput, runDirectory: string): Promise<ReportInput> {
   mkdirSync(runDirectory, { recursive: true });
-  const lines = input.evidence.history.map((operation) => `${JSON.stringify(operation)}\n`);
-  writeFileSync(path.join(runDirectory, 'history.jsonl'), lines.join(''));
+  for (const name of ['history', 'signals'] as const) {
+    const lines = input.evidence[name].map((one) => `${JSON.stringify(one)}\n`);
+    writeFileSync(path.join(runDirectory, runFiles[name]), lines.join(''));
+  }
   writeFileSync(path.join(runDirectory, 'schedule.json'), '{ "faults": [] }');
   const report = { ...input, run: { ...input.run, runDirectory } };
   await saveRun({ config, report });
