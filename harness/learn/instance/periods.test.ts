@@ -5,7 +5,7 @@ import type { RunningSystem } from './running-system.ts';
 const gapNs = 71e9;
 
 /** `callsAgoMs`: for each round, for how long a call of that node has been open. */
-function periodOf(request: object, callsAgoMs: readonly (number | undefined)[]) {
+function periodOf(request: object, callsAgoMs: readonly (number | undefined)[], silenceNs = 0) {
   const listeners: ((record: object) => void)[] = [];
   let [now, calls] = [0, [] as object[]];
   const system = {
@@ -23,24 +23,30 @@ function periodOf(request: object, callsAgoMs: readonly (number | undefined)[]) 
       listener({ ...sent, from: 'payment', ...request });
     }
   }
-  return [periods.longestMs(new Set()), periods.jobs.length];
+  now += silenceNs;
+  return [periods.longestMs(new Set()), periods.jobs.length, periods.unsureForMs(new Set(), 125_000)];
 }
 
 const alone = [undefined, undefined, undefined];
 
 it.each([
-  ['by itself', alone, [71_000, 1]],
-  ['by itself at least once', [5, undefined, 5], [71_000, 1]],
-  ['beside a stream that is always open', [9000, 80_000, 151_000], [71_000, 1]],
-  ['each time just after a call, as on a busy node', [5, 5, 5], [71_000, 1]],
+  ['by itself', alone, [71_000, 1, 0]],
+  ['by itself at least once', [5, undefined, 5], [71_000, 1, 0]],
+  ['beside a stream that is always open', [9000, 80_000, 151_000], [71_000, 1, 0]],
+  ['just after a call, so that the next round must tell', [5, 5, 5], [71_000, 0, 76_000]],
+  ['just after a call once more, as on a busy node', [5, 5, 5, 5], [71_000, 1, 0]],
 ])('a node sends a statement at equal gaps, %s', (_, callsAgoMs, expected) => {
   expect(periodOf({ name: 'SELECT keys' }, callsAgoMs)).toEqual(expected);
 });
 
+it('forgets equal gaps between calls once the next round is overdue', () => {
+  expect(periodOf({ name: 'SELECT keys' }, [5, 5, 5], 80e9)).toEqual([0, 0, 0]);
+});
+
 it.each([
-  ['UPDATE jobs', [71_000, 1]],
-  ['EMPTY', [0, 0]],
-  ['COMMIT', [0, 0]],
+  ['UPDATE jobs', [71_000, 1, 0]],
+  ['EMPTY', [0, 0, 0]],
+  ['COMMIT', [0, 0, 0]],
 ])('an idle %s that finds nothing has the period and the jobs %j', (name, expected) => {
   expect(periodOf({ name, purpose: 'idle', isEmpty: true }, alone)).toEqual(expected);
 });

@@ -2,6 +2,7 @@
  * Watches for background jobs during the whole run, beside the trials. The watch of the idle system lasts only one
  * horizon, so it can't know the period of a job that runs once a minute.
  */
+import type { RequestView } from '../../../core/contracts/links.ts';
 import type { TrafficRecord } from '../../../core/evidence/index.ts';
 import { hasFailed } from '../../../core/evidence/storm.ts';
 import { maxOf, minOf } from '../../../core/util/extremes.ts';
@@ -27,6 +28,8 @@ interface Series {
   gapMs: number;
   /** 0 until two gaps were equal. */
   periodMs: number;
+  /** How often a gap was equal to the one before. */
+  equalGaps: number;
   /** The longest gap while there was no customer and no fault. 0 until it has recurred then. */
   idleGapMs: number;
 }
@@ -43,6 +46,8 @@ const startMs = 10_000;
 const slackMs = 5000;
 /** A request that comes so soon after another of its node is part of the same work. */
 const promptMs = 50;
+/** A call that has been open for longer is not what makes its node send a request. */
+const callMs = 3000;
 
 /** It is idle, and a round of its job all the same. The empty statement is a pool's ping. */
 const isEmptyClaim = ({ isEmpty, name = '' }: TrafficRecord): boolean =>
@@ -62,6 +67,8 @@ export class Periods {
   readonly #system: RunningSystem;
   readonly #beganAt: number;
   readonly #series = new Map<string, Series>();
+  /** The signatures of the requests that have come at least once while their node was serving no call. */
+  readonly #uncalled = new Set<string>();
   #disturbedAt = 0;
   /** The same by node. */
   readonly #promptedAt = new Map<string, number>();
@@ -86,14 +93,18 @@ export class Periods {
     const known = this.#series.get(key);
     if (known !== undefined) known.sentAt = receivedAt;
     if (isOfCustomer || (purpose === 'idle' && !isEmptyClaim(record))) return;
+    if (!this.#uncalled.has(signature) && !this.#isServing(record)) this.#uncalled.add(signature);
     const series = known ?? {
       ...{ signature, lifeFrom, firstAt: receivedAt, sentAt: receivedAt, calmFrom: receivedAt, last: record },
       isUnprompted: msOf(receivedAt - (this.#promptedAt.get(from) ?? 0)) > promptMs,
-      ...{ rounds: 1, gapMs: 0, periodMs: 0, idleGapMs: 0 },
+      ...{ rounds: 1, gapMs: 0, periodMs: 0, equalGaps: 0, idleGapMs: 0 },
     };
     const gapMs = msOf(receivedAt - series.last.receivedAt);
     if (gapMs >= roundMs) {
-      if (Math.abs(gapMs - series.gapMs) <= jitter * gapMs) series.periodMs = gapMs;
+      if (Math.abs(gapMs - series.gapMs) <= jitter * gapMs) {
+        series.periodMs = gapMs;
+        series.equalGaps += 1;
+      }
       series.gapMs = gapMs;
       series.rounds += 1;
     }
@@ -101,6 +112,21 @@ export class Periods {
     if (msOf(receivedAt - series.calmFrom) >= roundMs) series.idleGapMs = Math.max(series.idleGapMs, gapMs);
     series.last = record;
     this.#series.set(key, series);
+  }
+
+  /** Has its node just been called? A stream or a long poll is always open, and explains nothing. */
+  #isServing({ from, receivedAt }: TrafficRecord): boolean {
+    const isRecentCall = (call: RequestView): boolean =>
+      call.edge.to === from && call.purpose === 'work' && msOf(receivedAt - call.receivedAt) < callMs;
+    return this.#system.plane.inFlight().some(isRecentCall);
+  }
+
+  /**
+   * Faults cause calls at equal gaps now and then, and on a busy node each round of a timer may meet a call. Only the
+   * next round tells them apart, and `unsureForMs` waits for it.
+   */
+  #isInDoubt({ signature, idleGapMs, equalGaps, rounds }: Series): boolean {
+    return idleGapMs === 0 && !this.#uncalled.has(signature) && (equalGaps < 2 || 2 * equalGaps < rounds - 2);
   }
 
   #lifeFrom(node: string): number {
@@ -122,10 +148,9 @@ export class Periods {
 
   /** `ofCustomers`: the signatures of the requests that come for each customer, and so at the pace of the trials. */
   longestMs(ofCustomers: ReadonlySet<string>): number {
-    return maxOf([
-      0,
-      ...this.#series.values().map(({ signature, periodMs }) => (ofCustomers.has(signature) ? 0 : periodMs)),
-    ]);
+    const counts = (one: Series): boolean =>
+      !ofCustomers.has(one.signature) && !(this.#isInDoubt(one) && this.#dueWithinMs(one, one.periodMs) === 0);
+    return maxOf([0, ...this.#series.values().map((one) => (counts(one) ? one.periodMs : 0))]);
   }
 
   /** Those that have been seen so far. Each node that runs one has an entry. */
@@ -133,30 +158,41 @@ export class Periods {
     return [...this.#series.values()].flatMap((series) => {
       const { signature, last: record } = series;
       const everyMs = everyMsOf(series);
-      return everyMs !== undefined && this.#goesOn(series, everyMs) ? { signature, everyMs, record } : [];
+      const isJob = everyMs !== undefined && this.#goesOn(series, everyMs) && !this.#isInDoubt(series);
+      return isJob ? { signature, everyMs, record } : [];
     });
   }
 
   /**
    * A request that has come once, long after the start of its process, may be the first round of a slow timer. Kills
-   * can keep that from ever firing twice. Returns how much longer it takes to tell, for periods up to `everyMsMax`.
+   * can keep that from ever firing twice. Returns how much longer it takes to tell, for periods up to `everyMsMax`. The
+   * same for one whose period is in doubt.
    */
   unsureForMs(ofCustomers: ReadonlySet<string>, everyMsMax: number): number {
-    const { ends, clock, startedAt } = this.#system;
+    const { startedAt } = this.#system;
     const isSettled = ({ rounds, firstAt, lifeFrom, isUnprompted }: Series): boolean =>
       rounds > 1 || !isUnprompted || msOf(firstAt - lifeFrom) <= startMs;
     const settled = new Set(this.#series.values().flatMap((one) => (isSettled(one) ? [one.signature] : [])));
-    const times = this.#series.values().map(({ signature, lifeFrom, firstAt, last }) => {
+    const times = this.#series.values().map((series) => {
+      const { signature, lifeFrom, firstAt } = series;
+      if (ofCustomers.has(signature)) return 0;
+      const doubtedMs = this.#isInDoubt(series) ? everyMsOf(series) : undefined;
+      if (doubtedMs !== undefined) return this.#dueWithinMs(series, doubtedMs);
       const everyMs = msOf(firstAt - (lifeFrom === this.#beganAt ? startedAt : lifeFrom));
-      if (everyMs > everyMsMax || settled.has(signature) || ofCustomers.has(signature)) return 0;
-      const lives = [this.#beganAt, ...ends.flatMap(({ node, at }) => (node === last.from ? at : []))];
-      const overdueMs = lives.map((from, at) => {
-        const latest = this.#series.get(`${last.from} ${from} ${signature}`)?.firstAt ?? from;
-        return msOf((lives[at + 1] ?? clock.now()) - latest) - everyMs - slackMs;
-      });
-      return overdueMs.some((ms) => ms > 0) ? 0 : -(overdueMs.at(-1) ?? 0);
+      return everyMs > everyMsMax || settled.has(signature) ? 0 : this.#dueWithinMs(series, everyMs);
     });
     return maxOf([0, ...times]);
+  }
+
+  /** If it were a timer with that period. 0: some process of its node has been silent for too long. */
+  #dueWithinMs({ signature, last }: Series, everyMs: number): number {
+    const { ends, clock } = this.#system;
+    const lives = [this.#beganAt, ...ends.flatMap(({ node, at }) => (node === last.from ? at : []))];
+    const overdueMs = lives.map((from, at) => {
+      const latest = this.#series.get(`${last.from} ${from} ${signature}`)?.last.receivedAt ?? from;
+      return msOf((lives[at + 1] ?? clock.now()) - latest) - everyMs - slackMs;
+    });
+    return overdueMs.some((ms) => ms > 0) ? 0 : -(overdueMs.at(-1) ?? 0);
   }
 
   /** When it will probably come next. A whole period if there is no telling. */
