@@ -6,9 +6,11 @@
 import { readFileSync } from 'node:fs';
 
 /** All late customers together poll about so often. */
-const pollsPerSecond = 8;
+const pollsPerSecond = 6;
 /** A customer learns that much later that it is served. */
-const pauseMsMax = 3000;
+const pauseMsMax = 5000;
+/** Nothing tells a customer when a restart is over. */
+const inVainPauseMs = 3000;
 /** So many poll at their own pace. */
 const fewMax = 6;
 
@@ -57,7 +59,7 @@ export class LatePoller {
     const pid = isInVain || late.size > fewMax ? sleepOf(String(this.#pid)) : undefined;
     if (pid === undefined || pid === this.#last) return;
     this.#last = pid;
-    const pauseMs = isInVain ? pauseMsMax : Math.min(pauseMsMax, (1000 * late.size) / pollsPerSecond);
+    const pauseMs = isInVain ? inVainPauseMs : Math.min(pauseMsMax, (1000 * late.size) / pollsPerSecond);
     this.#stopped = { pid, untilMs: nowMs + pauseMs };
     send(pid, 'SIGSTOP');
   }

@@ -33,7 +33,7 @@ export {
 } from './client/index.ts';
 export { importLibrary } from './client/libraries.ts';
 export { hostAndPortOf } from './client/places.ts';
-export { concat, createRandom, delay, type Generator, nsPerMs, timeLimit, until } from './generator/index.ts';
+export { concat, createRandom, delay, filter, type Generator, nsPerMs, timeLimit, until } from './generator/index.ts';
 export type {
   Duration,
   Journey,

@@ -23,6 +23,30 @@ it('gives each storm 30 customers, however slowly those of the one before have d
 });
 
 it.each([
+  ['a whole plan', { isAll: true }, false],
+  ['a plan with --rate', { isAll: true, rate: 1 }, true],
+  ['storms alone', {}, true],
+])('in %s, a customer joins the full backlog of a storm only as long as that helps', async (_, config, joins) => {
+  let now = 0;
+  const run = {
+    ...{ config, plan: { faults: [] }, target: {}, seen: { traffic: {} }, observer: { note: () => undefined } },
+    clock: { now: () => now },
+  } as unknown as Run;
+  const arrivals = new Arrivals({ run, deployment: { nodes: [] } } as never, []);
+  arrivals.chooseRate({ ratePerSecond: 1, capacity: 5, size: 6, writes: undefined });
+  const during = vi.spyOn(arrivals, 'during').mockImplementation((_crowd, work) => work());
+  const hasRoom = (running: number) => arrivals.hasRoomIn({ running } as never);
+  await arrivals.withSurge({} as never, 8000, async () => {
+    run.seen.traffic?.surge?.begin(Promise.resolve());
+    expect(hasRoom(50), 'while the callee fails').toBe(true);
+    await during.mock.results[0]?.value;
+    expect([hasRoom(35), hasRoom(50)], 'after it').toEqual([true, joins]);
+    now += 66e9;
+    expect(hasRoom(50), 'after half of the time to recover').toBe(true);
+  });
+});
+
+it.each([
   ['cheap customers', { capacity: 40 }, true, 2.5],
   ['costly ones', { capacity: 8 }, true, 0.8],
   ['very costly ones', { capacity: 2 }, true, 0.5],

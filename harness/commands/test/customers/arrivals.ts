@@ -1,10 +1,12 @@
 /** Customers who come at a rate, whatever has become of those before them. */
-import { sampleLeast } from '../../../../core/evidence/storm.ts';
+import { sampleLeast, stormCustomers } from '../../../../core/evidence/storm.ts';
+import { maxOf } from '../../../../core/util/extremes.ts';
+import { nsOf } from '../../../../core/util/nanoseconds.ts';
 import { longestDurationMs, recoveryMsOf } from '../../../config/index.ts';
 import type { Learned } from '../../../learn/index.ts';
 import { type Run, statedHorizonMs, withTwinsAsReplicas } from '../../../runs/index.ts';
 import type { Crowd, Rehearsal } from '../../../trials/index.ts';
-import { mixOf, runClients, sumOfStats, until } from '../../../workloads/index.ts';
+import { filter, mixOf, runClients, sumOfStats, until } from '../../../workloads/index.ts';
 import { LinkMeter, measure, needsSteadyLoad, watchCpu } from '../drive/index.ts';
 import type { Copy } from './copies.ts';
 import { History } from './history.ts';
@@ -17,6 +19,12 @@ const stormRateMax = 2.5;
  * lanes would keep the backlog from draining. Below the least rate, it takes long to see a recovery.
  */
 const besideTrials = { shareOfCapacity: 0.1, rateLeast: 0.5 };
+
+/**
+ * Those of a storm, and the first after it, who show its recovery. Beside other lanes they drain slowly, and each
+ * further one would only slow them down more.
+ */
+const waitingMax = stormCustomers + 1 + sampleLeast.customers + 1;
 
 /** As far as a copy's own speed decides. */
 export const stormRateOf = ({ ratePerSecond }: Rehearsal): number => Math.min(ratePerSecond, stormRateMax);
@@ -34,6 +42,8 @@ export class Arrivals {
   readonly #servedAt = new Map<string, number>();
   #copy: Run;
   #capacity = 0;
+  /** Until then, nobody joins a full backlog. */
+  #drainsUntil = 0;
   #pace = { rate: 1, concurrency: undefined as number | undefined };
 
   constructor({ run, deployment }: Copy, journeys: readonly Learned[]) {
@@ -89,21 +99,32 @@ export class Arrivals {
     storm: () => Promise<Result>,
     atAnyCost = false,
   ): Promise<Result> {
-    const { config, seen } = this.#run;
+    const { config, seen, clock } = this.#run;
     const { traffic } = seen;
     const recoverWithinMs = recoveryMsOf(statedHorizonMs(this.#run), config.recoverWithinMs);
     const { rate, leastMs } = stormSizeFor({ durationMs, capacity: this.#capacity, recoverWithinMs, atAnyCost });
     const share = rate / this.#pace.rate - 1;
     if (traffic === undefined || config.concurrency !== undefined || share <= 0) return storm();
     const surges: Promise<void>[] = [];
-    const begin = (until: Promise<void>): void => void surges.push(this.during(crowd, () => until, share));
+    // A system that hasn't recovered after half of its time gets the whole load again, and is judged under that.
+    const drain = (): void => {
+      if (config.isAll && config.rate === undefined) this.#drainsUntil = clock.now() + nsOf(recoverWithinMs / 2);
+    };
+    const begin = (until: Promise<void>): void => void surges.push(this.during(crowd, () => until.then(drain), share));
     seen.traffic = { ...traffic, surge: { leastMs, begin } };
     try {
       return await storm();
     } finally {
       seen.traffic = traffic;
       await Promise.all(surges);
+      this.#drainsUntil = 0;
     }
+  }
+
+  /** Otherwise the customer who is due stays away. */
+  hasRoomIn({ running }: Crowd): boolean {
+    const usuallyRunning = (this.#pace.rate * maxOf([0, ...this.#journeys.map(({ runMs }) => runMs)])) / 1000;
+    return this.#run.clock.now() >= this.#drainsUntil || running < waitingMax + usuallyRunning;
   }
 
   /** They come until `work` is done, and have ended when this resolves. `share`: of the usual rate. */
@@ -116,8 +137,9 @@ export class Arrivals {
     });
     const [ending, running] = [new AbortController(), new Set<Promise<unknown>>()];
     let isOver = false;
+    const hasRoom = (): boolean => this.hasRoomIn(crowd);
     const clients = runClients({
-      generator: until(() => isOver, generator),
+      generator: until(() => isOver, filter(hasRoom, generator)),
       concurrency,
       opDeadlineMs: longestDurationMs,
       // Only the steps of a customer are operations of the history.

@@ -4,6 +4,7 @@
  */
 import { setImmediate } from 'node:timers/promises';
 import type { CpuSample } from '../../../../core/evidence/index.ts';
+import { nsOf } from '../../../../core/util/nanoseconds.ts';
 import { followProcesses, startCpuMeter } from '../../../../drivers/index.ts';
 import type { Run } from '../../../runs/index.ts';
 
@@ -19,6 +20,11 @@ export function watchCpuUnderLoad(run: Run): void {
   run.seen.cpuUnderLoad = sampleCpu(run, 5000, run.seen.cpuUnderLoad);
 }
 
+/**
+ * A sample reads every process of all lanes. If those are many, it comes later, and takes only this share of a core.
+ */
+const sparing = { share: 0.01, restMsMax: 4000 };
+
 /** By copy. */
 const followed = new WeakMap<Run, ReturnType<typeof followProcesses>>();
 
@@ -30,10 +36,14 @@ function sampleCpu(run: Run, intervalMs: number, earlier: readonly CpuSample[] =
   followed.set(run, ownProcesses);
   const measure = startCpuMeter(ownProcesses);
   let [from, stalledBeforeNs] = [clock.now(), stalls.totalNs()];
+  let restUntil = 0;
   const interval = setInterval(() => {
-    const [to, stalledNs] = [clock.now(), stalls.totalNs()];
+    const [to, stalledNs, before] = [clock.now(), stalls.totalNs(), process.threadCpuUsage()];
+    if (to < restUntil) return;
     samples.push({ from, to, ...measure(), stalled: (stalledNs - stalledBeforeNs) / (to - from) });
     [from, stalledBeforeNs] = [to, stalledNs];
+    const { user, system } = process.threadCpuUsage(before);
+    restUntil = to + nsOf(Math.min(sparing.restMsMax, (user + system) / 1000 / sparing.share));
   }, intervalMs);
   atEnd(() => clearInterval(interval));
   return samples;

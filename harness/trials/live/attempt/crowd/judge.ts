@@ -15,6 +15,7 @@ import {
   rounded,
 } from '../../../../../checkers/effects/index.ts';
 import { breaksPromise } from '../../../../../core/evidence/exploration.ts';
+import { isRead, type ToldStep } from '../../../../../core/evidence/steps.ts';
 import { defined } from '../../../../../core/util/defined.ts';
 import type { Breakage, Learned } from '../../../../learn/index.ts';
 import { circumstancesOf } from '../look.ts';
@@ -48,11 +49,19 @@ export interface Besides extends Pick<Observation, 'forgetful' | 'isHeld' | 'may
 
 type Choice = Omit<JudgedCustomer, 'customer' | 'changes'>;
 
+/** What a served customer was told, without its own ids, and however often it has polled. */
+function gistOf(steps: readonly ToldStep[]): string {
+  const lines = steps.map(({ gist, ...step }) => JSON.stringify([step, gist?.fields]));
+  return lines.filter((line, at) => line !== lines[at - 1] || !isRead(steps[at]?.name ?? '')).join();
+}
+
 export class CrowdJudge {
   readonly #context: AttemptContext;
   readonly #observer: Observer;
-  /** Most customers end alike. */
+  /** Most customers are the same at the next look. */
   readonly #choices = new Map<string, Choice>();
+  /** And most end alike. To judge each of a storm would hold up the proxies for seconds. */
+  readonly #passed = new Map<string, Choice>();
 
   constructor(context: AttemptContext, observer: Observer) {
     this.#context = context;
@@ -107,10 +116,15 @@ export class CrowdJudge {
   }
 
   /** Of its possible answers and shared effects, those count under which its ending is least bad. */
-  #choose({ learned, answers }: CrowdCustomer, own: Observation): Choice {
-    const key = JSON.stringify([{ ...own, effects: linesOf(own.effects) }, answers]);
+  #choose({ learned, answers, outcome }: CrowdCustomer, own: Observation): Choice {
+    const left = JSON.stringify({ ...own, effects: linesOf(own.effects) });
+    const key = left + JSON.stringify(answers);
     const known = this.#choices.get(key);
     if (known !== undefined) return known;
+    const [told] = outcome === 'served' ? answers : [];
+    const keyOfServed = told && left + gistOf(told);
+    const alike = keyOfServed && this.#passed.get(keyOfServed);
+    if (alike) return { ...alike, seen: { ...alike.seen, steps: told } };
     const isShared = (effect: Effect): boolean => this.#observer.unowned.includes(groupOf(effect));
     const effects = minus(own.effects, this.#context.changeLog.noise.drift.get(learned.name) ?? []);
     const all = answers.flatMap((steps) =>
@@ -127,6 +141,7 @@ export class CrowdJudge {
       states: all.flatMap(({ at, finding }) => (finding === undefined || finding.isUndone ? at : [])),
     };
     this.#choices.set(key, choice);
+    if (keyOfServed && choice.finding === undefined) this.#passed.set(keyOfServed, choice);
     return choice;
   }
 
