@@ -29,6 +29,38 @@ const lost = smallResult({
 });
 
 describe('the end of a run in the terminal', () => {
+  it('says once that a run was stopped, and how to go on', () => {
+    const why = 'interrupted by SIGINT; continue with: harness test --resume runs/1';
+    const stop = 'the run was stopped early: interrupted by SIGINT';
+    const undecided = (summary: string) => smallResult({ verdict: 'unknown', summary });
+    const input = smallInput({
+      recovery: undecided('POST /orders was not served again before the run was stopped.'),
+      efficacy: undecided(`The plan is not done: 0 of its 1 trials hit. Not hit: a, because ${why}.`),
+      effects: undecided('A table is too large.'),
+      course: undecided(stop),
+    });
+    const entries = [{ name: 'a', nemesis: 'kill', seam: 'POST /orders', state: 'not hit', why, faults: [] }] as const;
+    const text = end({
+      ...input,
+      run: { ...input.run, remarks: [stop] },
+      evidence: { ...input.evidence, coverage: { isAll: true, scope: [], entries } },
+    });
+    expect(text.match(/(?<=^ {2}\? )(?!UNKNOWN).*/gm)).toEqual([
+      `The run was stopped early: ${why}.`,
+      'A table is too large.',
+    ]);
+    expect(text.match(/SIGINT|stopped/g)).toEqual(['stopped', 'SIGINT']);
+  });
+
+  it('keeps the spelling of a name that begins a remark', () => {
+    const input = smallInput({ fencing: smallResult() });
+    const remarks = ['orders.attempts differs after a fault', 'a trial was aged'];
+    expect(end({ ...input, run: { ...input.run, remarks } }).match(/(?<=Note: ).*/g)).toEqual([
+      'orders.attempts differs after a fault.',
+      'A trial was aged.',
+    ]);
+  });
+
   it('names a busy machine before what the checkers could not tell', () => {
     const input = smallInput({ fencing: smallResult({ verdict: 'unknown', summary: 'No stale write arrived.' }) });
     const busyMachine = 'this machine was too busy; try --rate 15';

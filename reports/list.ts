@@ -22,6 +22,7 @@ import {
   totalsOf,
 } from './exploration/index.ts';
 import { type Featured, featuredIn, featuredLines } from './sequence/index.ts';
+import { withStopToldOnce } from './stopped.ts';
 import {
   type Blame,
   blameFor,
@@ -91,11 +92,10 @@ export function listReport(
   }
   const load = loadViewIn(input);
   const whole = tellRun(input, rules);
-  const story = besideFindings(whole, load);
+  const { story, table } = withStopToldOnce({ story: besideFindings(whole, load), table: coverageIn(input) });
   const { findings = [], notes = [] } = load ? loadParagraphs(load, style) : {};
   const told = featured === undefined ? [] : featuredLines(featured, paint, out.verbose).map((line) => `  ${line}`);
   const isOfWorst = featured?.evidence === story.groups[0]?.example;
-  const table = coverageIn(input);
   const above = linesOf([table ? coverageLines(table, paint, out.verbose) : [], load && out.verbose ? told : []]);
   const below = load ? [] : told;
   const further = table && furtherFindings(story, paint, out.verbose);

@@ -84,7 +84,7 @@ function checkStorms(evidence: RunEvidence): CheckResult {
   for (const one of judged)
     for (const { clause, summary } of one.violations)
       findings.violation(clause, {
-        summary: `${summary} The load was ${perSecond} customers a second.${clause === 'no-recovery' ? '' : ` ${usualFix}`}`,
+        summary: `${summary} ${counted`The load was ${perSecond} customer[s] a second.`}${clause === 'no-recovery' ? '' : ` ${usualFix}`}`,
         data: dataOf(one, perSecond),
       });
   const told = judged.map(

@@ -82,7 +82,7 @@ export function usualValuesOf(config: ResolvedConfig): Readonly<Record<string, u
     ...{ control: false, failFast: false, allowUnknown: false, sshTrustAnyHost: false },
     ...{ replicas: defaults.replicas, readQuorum: majorityOf(replicas), writeQuorum: majorityOf(replicas) },
     lease: formatDuration(defaults.leaseMs),
-    ...(command === undefined && { target: defaults.target }),
+    ...(command === undefined ? { target: defaults.target } : { nemesis: 'all' }),
     // It chooses its journeys by itself, and draws nothing.
     ...(isExploration && { workload, seed, arrivals }),
   };

@@ -23,7 +23,8 @@ export const proofMarks: Readonly<Record<Outcome['state'], { readonly sign: stri
   held: { sign: '✓', verdict: 'valid' },
   'in part': { sign: '~' },
   violated: { sign: '✗', verdict: 'invalid' },
-  unknown: { sign: '?', verdict: 'unknown' },
+  // A `?` marks only the reasons of an unknown verdict.
+  unknown: { sign: '·' },
   'does not apply': { sign: '–' },
 };
 

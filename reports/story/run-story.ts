@@ -136,7 +136,9 @@ function decisiveAmong(remarks: readonly string[], { verdict, run }: ReportInput
 }
 
 function remarkSentence(remark: string): string {
-  return `${upperFirst(shortenIds(remark)).replace(/\.+$/, '')}.`;
+  const text = shortenIds(remark).replace(/\.+$/, '');
+  // The name of a table or a key keeps its spelling.
+  return `${/^\S*[./_]\w/.test(text) ? text : upperFirst(text)}.`;
 }
 
 function sentence({ summary }: CheckResult): string {

@@ -1,5 +1,6 @@
 /** Customers who come at a rate, whatever has become of those before them. */
 import { sampleLeast, stormCustomers } from '../../../../core/evidence/storm.ts';
+import { counted } from '../../../../core/util/counted.ts';
 import { maxOf } from '../../../../core/util/extremes.ts';
 import { nsOf } from '../../../../core/util/nanoseconds.ts';
 import { longestDurationMs, recoveryMsOf } from '../../../config/index.ts';
@@ -84,7 +85,7 @@ export class Arrivals {
     this.#pace = { rate, concurrency: obstacle ? 1 : config.concurrency };
     if (config.rate === undefined) {
       seen.fitted = { ratePerSecond: rate, addedMs: 0, isServed: true };
-      observer.note(`${rate} customers a second; --rate sets another load`);
+      observer.note(counted`${rate} customer[s] a second; --rate sets another load`);
     }
     return hasStorms ? 1000 * (2 + (sampleLeast.customers + 1) / rate) : 0;
   }
