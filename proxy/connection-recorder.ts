@@ -184,10 +184,12 @@ export class ConnectionRecorder {
       wentDark: (why) => {
         seen.spoken = { dark: why, ...seen.spoken };
       },
-      decide: (request, isAnswered = false, firstBytes = undefined) => {
+      decide: (request, isAnswered = false, firstBytes = undefined, ofBody = undefined) => {
         seen.bytesAt = undefined;
         isIdle = request.purpose === 'idle' && request.headers['upgrade'] === 'websocket';
-        const action = isAnswered ? rules.decideAtResponse(request) : rules.decide(request, seen.spoken, firstBytes);
+        const action = isAnswered
+          ? rules.decideAtResponse(request)
+          : rules.decide(request, seen.spoken, firstBytes, ofBody);
         if (action !== undefined) faults.add(action.label);
         return action;
       },

@@ -72,7 +72,7 @@ export interface Link {
   /** Nanoseconds since the run began. */
   now(): number;
   /** `isAnswered`: it got no action when it arrived, and now its response begins. See `FaultRule.read`. */
-  decide(request: RequestView, isAnswered?: boolean, firstBytes?: Buffer): FaultAction | undefined;
+  decide(request: RequestView, isAnswered?: boolean, firstBytes?: Buffer, ofBody?: Buffer): FaultAction | undefined;
   /** `isUnderstood`: they belong to no request, as a handshake does. Otherwise a request could hide in them. */
   decideBytes(direction: Direction, bytes: number, isUnderstood?: boolean): ByteAction | undefined;
   record(record: UnnumberedRecord, mail?: SentMail, objects?: readonly ObjectEvent[]): void;

@@ -35,8 +35,13 @@ export class Rules {
     return () => void this.#rules.delete(added);
   }
 
-  decide(request: RequestView, { name, actions }: Spoken, firstBytes?: Buffer): FaultAction | undefined {
-    if (firstBytes !== undefined) for (const rule of this.#rules) rule.read?.(request, firstBytes);
+  decide(
+    request: RequestView,
+    { name, actions }: Spoken,
+    firstBytes?: Buffer,
+    ofBody?: Buffer,
+  ): FaultAction | undefined {
+    if (firstBytes !== undefined) for (const rule of this.#rules) rule.read?.(request, firstBytes, ofBody);
     for (const rule of this.#rules) {
       if (rule.does !== undefined && !actions.includes(rule.does)) {
         rule.passedOver?.(request.edge, name);

@@ -265,8 +265,11 @@ export type Classify = (
 export interface FaultRule {
   readonly id: string;
   decide(request: RequestView): FaultAction | undefined;
-  /** Gets each request of a caller with its first bytes, whatever other rules do. It must copy what it keeps. */
-  read?(request: RequestView, firstBytes: Buffer): void;
+  /**
+   * Gets each request of a caller with its first bytes, whatever other rules do. It must copy what it keeps. In HTTP/1
+   * those are its head, and `ofBody` is what has come behind that so far.
+   */
+  read?(request: RequestView, firstBytes: Buffer, ofBody?: Buffer): void;
   /**
    * A long poll may have arrived before the rule. So this is asked when the response to a request without a fault
    * begins; in HTTP/1, only of a poll. It can only lose that response.

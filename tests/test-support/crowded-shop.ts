@@ -28,11 +28,23 @@ export class Shop {
   readonly #masks: Masks;
   readonly #baseline!: Learned;
   readonly #reference: string;
+  readonly #parcels: string;
+  readonly #taken: number;
   #left = 1_000_000;
   #visits = 0;
 
-  /** `reference`: the column by which a payment refers to its order. */
-  constructor(reference = 'order_id', rulings: Rulings = readRulings('none.accepted.yaml')) {
+  /**
+   * `reference`: the column by which a payment refers to its order. `parcels`: a table whose rows refer to none.
+   * `taken`: from the stock, by each customer.
+   */
+  constructor(
+    reference = 'order_id',
+    rulings: Rulings = readRulings('none.accepted.yaml'),
+    parcels = 'parcels',
+    taken = 20,
+  ) {
+    this.#parcels = parcels;
+    this.#taken = taken;
     this.#reference = reference;
     const runs = [1, 2, 3].map(() => {
       const before = this.#snapshot();
@@ -82,8 +94,8 @@ export class Shop {
     );
     this.insert('payments', { [this.#reference]: order, cents }, payments);
     this.insert('receipts', { about: token }, receipts);
-    this.insert('parcels', { size: 'standard-parcel' }, parcels);
-    this.#left -= 20 * stock;
+    this.insert(this.#parcels, { size: 'standard-parcel' }, parcels);
+    this.#left -= this.#taken * stock;
     const answers = [[outcome === 'served' ? step : ({ ...step, outcome: 'no answer', status: 500 } as const)]];
     const ids = new Map([['id', `${key}000`]]);
     const customer = {

@@ -33,17 +33,19 @@ const sortsIn = (log: Log) =>
 const killGroupsIn = ({ log }: Explored) =>
   entriesOf(log, 'crowded').filter(({ purpose, trials }) => purpose === 'group' && trials[0]?.includes(': kill-'));
 
-/** A customer who comes beside another takes longer to start than a kill waits for it. */
-const late: NonNullable<Simulation['system']> = (system) => {
-  let running = 0;
-  return {
-    ...system,
-    async arrive(...given) {
-      await system.clock.sleep(running++ === 0 ? 0 : 1500);
-      return (system.arrive as NonNullable<typeof system.arrive>)(...given).finally(() => running--);
-    },
+/** A customer who comes beside another takes so long to start. */
+const lateBy =
+  (ms: number): NonNullable<Simulation['system']> =>
+  (system) => {
+    let running = 0;
+    return {
+      ...system,
+      async arrive(...given) {
+        await system.clock.sleep(running++ === 0 ? 0 : ms);
+        return (system.arrive as NonNullable<typeof system.arrive>)(...given).finally(() => running--);
+      },
+    };
   };
-};
 
 describe('one kill', () => {
   it('clears several trials', async () => {
@@ -84,7 +86,7 @@ describe('one kill', () => {
             })),
           }))
           .sort((a, b) => Number(a.name === afterResponse) - Number(b.name === afterResponse));
-      return exploreSimulated(shop, { load: { ...load, plan }, system: late });
+      return exploreSimulated(shop, { load: { ...load, plan }, system: lateBy(1500) });
     };
     const [alone, run] = [await killsOf(1), await killsOf(6)];
     expect(killGroupsIn(run).flatMap(({ inDoubt }) => inDoubt)).toContain(afterResponse);
@@ -93,8 +95,14 @@ describe('one kill', () => {
     expect([endingsIn(run), endingsIn(alone)]).toEqual([[], []]);
   });
 
+  it('lets its customers wait for one who comes later than the kill itself would wait', async () => {
+    const run = await test({ ...plainShop, handOver: 'outbox' }, { system: lateBy(1500) });
+    expect(killGroupsIn(run)).not.toEqual([]);
+    expect(killGroupsIn(run).filter(({ trials, faults }) => faults.length < trials.length)).toEqual([]);
+  });
+
   it('clears no trial whose customer has come too late for it', async () => {
-    const run = await test({ ...plainShop, handOver: 'outbox' }, { system: late });
+    const run = await test({ ...plainShop, handOver: 'outbox' }, { system: lateBy(5000) });
     const hit = entriesOf(run.log, 'attempted').flatMap(({ trial, faults }) => (faults?.length ? trial : []));
     expect(killGroupsIn(run).some(({ trials, faults }) => faults.length < trials.length)).toBe(true);
     expect([run.verdict, madeIn(run).filter((name) => !hit.includes(name))]).toEqual(['valid', []]);
@@ -293,7 +301,7 @@ it('keeps a budget, and a further run makes only what was left', async () => {
 });
 
 it('holds no trial until several customers have been served after it, and asks them now and then', async () => {
-  const load = { ...simulatedLoad({ groupSize: 1, seed: 1 }), intervalMs: 20_000 };
+  const load = { ...simulatedLoad({ groupSize: 1, seed: 1 }), intervalMs: 40_000 };
   const { log } = await exploreSimulated(plainShop, { load });
   const at = log.findIndex((one) => one.is === 'checked' && 'isInterim' in one.check);
   const before = log.slice(0, at).findLastIndex((one) => one.is === 'checked' && one.check.is === 'as before');

@@ -41,7 +41,7 @@ export function groupAround(name: string, lane: Log, trials: readonly TrialState
   const names = new Set(alike.map((one) => one.trial.name));
   const fruitless = groupsIn(lane).filter(
     ({ trials: all, inDoubt, faults }) =>
-      names.has(all[0] ?? '') && (inDoubt.length === all.length || faults.length < 2),
+      names.has(all[0] ?? '') && faults.filter((fault) => !inDoubt.includes(fault.name)).length < 2,
   );
   const members = alike
     .filter((one) => one.nextTry && one.tries.length === 0 && one.trial.journey === trial?.journey)

@@ -116,11 +116,14 @@ export function inTurn(lane: Log, trials: readonly TrialState[], place: Place): 
   /**
    * Each change of the copy costs a horizon and a start, so the trials with a second node come last. But all other
    * lanes would then wait for the one that has them, so a late lane takes them right after its storms. Any
-   * further lane does so near the end, once it has made the second faults that only it knows of.
+   * further lane does so near the end, once it has made the second faults that only it knows of. What a group
+   * has left over stays in its lane too, and would need yet another copy afterwards.
    */
   const isNearEnd = isTimeForSecondNode(lane, trials, place);
+  const screened = new Set(entriesOf(lane, 'crowded').flatMap((crowd) => crowd.trials));
   const placeOfCopy = ({ secondNode, sort, trial }: TrialState): number => {
     if (secondNode !== undefined) return trials.findIndex((one) => one.secondNode === secondNode);
+    if (screened.has(trial.name)) return -1;
     if (isNearEnd && sort !== 'storm' && trial.failures.length < 2) return trials.length;
     return place.lane >= firstLateLane && sort !== 'storm' ? trials.length : -1;
   };

@@ -1,6 +1,7 @@
 /**
  * A serial number could be anybody's, and so names no customer. But a path does: once `POST /orders` has told a
- * customer the id 85, requests to `/orders/85` of that service are about that customer's order.
+ * customer the id 85, requests to `/orders/85` of that service are about that customer's order. So is any request
+ * with an `orderId` of 85.
  */
 
 /** An id at a deeper level may be that of another table, whose numbers run almost in step. */
@@ -29,4 +30,23 @@ export function createdBy(path: string, response: string): string | undefined {
 export function resourcesIn(path: string): readonly string[] {
   const plain = withoutQuery(path);
   return [...plain.matchAll(/\/\d+(?=\/|$)/g)].map(({ index, 0: serial }) => plain.slice(0, index) + serial);
+}
+
+/** Such as `orders 85` for `/shop/orders/85`. */
+export const serialOf = (created: string): string => created.toLowerCase().split('/').slice(-2).join(' ');
+
+/** Each way in which `serialOf` may have that number of an `order`, or of a `delivery`. */
+const serialsOf = (thing: string, number: string): readonly string[] =>
+  [thing, `${thing}s`, `${thing}es`, thing.replace(/y$/i, 'ies')].map((things) => `${things.toLowerCase()} ${number}`);
+
+/** Those that stand behind their names, as in `"orderId":85` or `order_id = 85`. */
+export const serialsIn = (text: string): readonly string[] =>
+  [...text.matchAll(/(?<![a-z])([a-z]{1,30}?)_?id["`]? ?[:=] ?["']?(\d+)\b/gi)].flatMap(([, thing = '', number = '']) =>
+    serialsOf(thing, number),
+  );
+
+/** Those that a statement with such parameters may have, by the names of its columns. */
+export function serialsAmong(statement: string, numbers: readonly string[]): readonly string[] {
+  const things = new Set([...statement.matchAll(/(?<![a-z])([a-z]{1,30}?)_?id\b/gi)].map(([, thing = '']) => thing));
+  return [...things].flatMap((thing) => numbers.flatMap((number) => serialsOf(thing, number)));
 }

@@ -23,7 +23,7 @@ function tracking({ isBackground = false } = {}) {
     names: { steady: (name: string) => name },
   } as unknown as Instance);
   let receivedAt = 0;
-  function send(body: string, more: Partial<RequestView> = {}): RequestView {
+  function send(body: string | Buffer, more: Partial<RequestView> = {}): RequestView {
     const request: RequestView = {
       method: 'UPDATE',
       shape: 's',
@@ -91,6 +91,55 @@ describe('a serial id', () => {
     ['HTTP/1.1 409 \r\n\r\n{"id":85}', '/orders/85'],
   ])('is not followed anywhere else: %j %s', (response, path) => {
     expect(ownersAfter([response], path)).toEqual([]);
+  });
+
+  /** As PostgreSQL's Bind has them. */
+  const bound = (...values: readonly (number | string | Buffer)[]): Buffer =>
+    Buffer.concat(
+      values.flatMap((value) => {
+        const bytes = typeof value === 'number' ? Buffer.from(value.toString(16).padStart(16, '0'), 'hex') : value;
+        return [Buffer.from([0, 0, 0, bytes.length]), Buffer.from(bytes)];
+      }),
+    );
+  const statement = (path: string) => ({ protocol: 'postgres', path });
+  function withOrders() {
+    const tracked = tracking();
+    for (const [at, customer] of [ann, bob].entries())
+      tracked
+        .send(customer, { ...ofClient, method: 'POST', path: '/orders' })
+        .readResponse?.(Buffer.from(`${ok}{"id":${85 + at}}`));
+    return tracked;
+  }
+
+  it.each([
+    ['{"amountCents":86,"orderId":85}', {}, [ann]],
+    ['select * from payments where order_id = 86', {}, [bob]],
+    [bound(2500, 85), statement('insert into payments (cents, order_id) values ($1, $2)'), [ann]],
+    [bound('86'), statement('select * from payments where order_id = $1'), [bob]],
+    ['{"paymentId":85,"quantity":86,"reorderId":85}', {}, []],
+    [bound(85), statement('select * from payments where user_id = $1'), []],
+    [bound(85, 86), statement('update payments set order_id = $1 where id = $2'), []],
+  ])('is followed under its name: %#', (body, more, expected) => {
+    const { owners, send } = withOrders();
+    expect(owners.of(send(body, more))).toEqual(expected);
+  });
+
+  it('does not give a transaction a second owner, and leads on to a UUID in binary', () => {
+    const { owners, send } = withOrders();
+    const uuid = Buffer.from(order.replaceAll('-', ''), 'hex');
+    const within = { ...statement('update payments set order_id = $1, event = $2'), connection: 1, transaction: 'a' };
+    send(bound(85, uuid), within);
+    const later = [send(bound(86), within), send(bound(uuid), statement('update outbox')), send(order)];
+    expect(later.map(owners.of)).toEqual([[ann], [ann], [ann]]);
+  });
+
+  it('is followed in a call that has come before the response, once that call has ended', () => {
+    const { owners, send, end } = tracking();
+    const placed = send(ann, { ...ofClient, method: 'POST', path: '/orders' });
+    const call = send('{"orderId":85}', { protocol: 'http1' });
+    placed.readResponse?.(Buffer.from(`${ok}{"id":85}`));
+    end(call, {});
+    expect([owners.of(call), owners.sightings.haveIds(seamAt(1))]).toEqual([[ann], true]);
   });
 
   it('is not followed at another service, or if two customers have got it', () => {

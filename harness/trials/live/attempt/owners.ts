@@ -10,9 +10,10 @@ import { hasFailed, stormLabel } from '../../../../core/evidence/storm.ts';
 import type { Occurrences } from '../../../../nemesis/aimed/index.ts';
 import { clients } from '../../../../nemesis/index.ts';
 import type { Instance, Learned } from '../../../learn/index.ts';
-import { isDurable, type PlannedFailure } from '../../../plan/index.ts';
+import { isDurable, type PlannedFailure, type SeenSeam } from '../../../plan/index.ts';
 import { requestName } from '../../../workloads/index.ts';
-import { createdBy, resourcesIn } from './created.ts';
+import { createdBy, resourcesIn, serialOf, serialsAmong, serialsIn } from './created.ts';
+import { parametersIn } from './parameters.ts';
 import { nameOf, Sightings, signatureOf, twinsOf } from './sightings.ts';
 
 interface Owned {
@@ -25,13 +26,19 @@ interface Owned {
 /** The request of the first customer who sends it, and whom nothing else has touched. */
 export interface Aim extends Occurrences {
   customer: string | undefined;
-  /** When that request arrived. */
+  /** When that request arrived, or its response, if the fault comes after that. */
   heldAt?: number;
 }
 
 const searchedBytes = 16_384;
+/** The parameters of a statement come after its text. */
+const boundBytes = 1024;
 /** No two customers have such a word by chance, as they do a serial number or a time. */
 const anyId = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|(?<![\da-z])(?=[a-z]*\d)(?=\d*[a-z])[\da-z]{12,}/gi;
+
+/** Among its customer's requests with the same signature, from 1. */
+const nthOf = (seam: SeenSeam, journey: Learned): number =>
+  twinsOf(seam, journey).filter(({ occurrence }) => occurrence <= seam.occurrence).length;
 
 export class Owners {
   readonly stop: () => void;
@@ -51,6 +58,9 @@ export class Owners {
   readonly #touched = new Set<string>();
   /** In the order of their first requests. */
   readonly #arrivals: string[] = [];
+  /** A worker may call with a serial number before its customer has been told. Such a call counts once it has ended. */
+  readonly #early = new Map<number, { readonly signature: string; readonly serials: readonly string[] }>();
+  #hasSerials = false;
 
   /** Must come before any fault, because the first rule that acts hides a request from the others. */
   constructor(instance: Instance) {
@@ -59,7 +69,8 @@ export class Owners {
     this.#anyKey = keyPatternOf(idPrefix);
     const removeRule = plane.addRule({
       id: 'owners',
-      read: (request, bytes) => void this.#texts.set(request, bytes.toString('latin1', 0, searchedBytes)),
+      read: (request, ...parts) =>
+        void this.#texts.set(request, parts.map((part) => part?.toString('latin1', 0, searchedBytes)).join('')),
       decide: (request) => void this.#begin(request),
     });
     const stopListening = plane.onTraffic((record) => this.#end(record));
@@ -72,15 +83,27 @@ export class Owners {
   readonly of = ({ receivedAt }: Pick<RequestView, 'receivedAt'>): readonly string[] =>
     this.#owned.get(receivedAt)?.owners ?? [];
 
+  /** Is it that request of the customer who has come as this one, from 0? */
+  isAt({ receivedAt }: RequestView, seam: SeenSeam, journey: Learned, position: number): boolean {
+    const { signature, count, owners: [owner] = [] } = this.#owned.get(receivedAt) ?? {};
+    const isOwn = owner !== undefined && owner === this.#arrivals[position];
+    return isOwn && signature === signatureOf(seam) && count === nthOf(seam, journey);
+  }
+
+  hasSent(seam: SeenSeam, journey: Learned, position: number): boolean {
+    const count = this.sightings.data.counts.get(`${this.#arrivals[position]} ${signatureOf(seam)}`) ?? 0;
+    return count >= nthOf(seam, journey);
+  }
+
   /** `position`: only the customer who has come as this one, from 0. */
   aimAt({ seam, kind: { lasts } }: PlannedFailure, journey: Learned, position?: number): Aim {
-    const { roleOf } = this.#instance;
-    const nth = twinsOf(seam, journey).filter(({ occurrence }) => occurrence <= seam.occurrence).length;
+    const { roleOf, system } = this.#instance;
+    const nth = nthOf(seam, journey);
     const aim: Aim = {
       customer: undefined,
       description: `${seam.from}->${seam.to} ${seam.request}`,
       covers: ({ from, to }) => roleOf(from) === seam.from && roleOf(to) === seam.to,
-      matches: ({ receivedAt }) => {
+      matches: ({ receivedAt }, isAfter) => {
         const { signature, count = 0, owners: [owner, other] = [] } = this.#owned.get(receivedAt) ?? {};
         const isDue = count === nth || (lasts !== undefined && count > nth && aim.customer !== undefined);
         if (signature !== signatureOf(seam) || !isDue || owner === undefined || other) return false;
@@ -88,10 +111,14 @@ export class Owners {
         if (aim.customer === undefined && !this.#touched.has(owner)) aim.customer = owner;
         if (aim.customer !== owner) return false;
         this.#touched.add(owner);
-        aim.heldAt ??= receivedAt;
+        if (!isAfter) aim.heldAt ??= receivedAt;
         return true;
       },
-      counts: (_request, seen) => seam.record?.effect === 'none' || seen?.effect !== 'none',
+      counts: (_request, seen) => {
+        const counts = seam.record?.effect === 'none' || seen?.effect !== 'none';
+        if (counts) aim.heldAt ??= system.clock.now();
+        return counts;
+      },
       nth: 1,
       times: lasts === undefined ? 1 : Number.POSITIVE_INFINITY,
     };
@@ -106,17 +133,26 @@ export class Owners {
   #begin(request: RequestView): void {
     if (request.purpose === 'setup') return;
     const text = [request.path, ...Object.values(request.headers), this.#texts.get(request)].join(' ');
-    const [keys, ids] = [text.match(this.#anyKey), text.match(anyId) ?? []];
+    const bound = request.protocol === 'postgres' ? (this.#texts.get(request) ?? '').slice(-boundBytes) : '';
+    const { numbers, uuids } = parametersIn(Buffer.from(bound, 'latin1'));
+    const [keys, ids] = [text.match(this.#anyKey), [...(text.match(anyId) ?? []), ...uuids]];
     const paths =
       request.protocol === 'http1' ? resourcesIn(request.path).map((one) => this.#atCallee(request, one)) : [];
-    const followed = [...ids, ...paths].flatMap((id) => this.#followed.get(id) || []);
-    const owners = this.#withTransaction(request, keys ?? followed);
+    const named = this.#withTransaction(request, keys ?? this.#ownersOf([...ids, ...paths]));
+    const owners = named.length > 0 ? named : this.#withTransaction(request, this.#bySerial(request, text, numbers));
     if (owners.length === 0 && this.#instance.system.settler.activity.background.mayInclude(request)) return;
     const [owner = '', other] = owners;
     if (request.edge.from === clients && owner !== '' && !this.#arrivals.includes(owner)) this.#arrivals.push(owner);
     if (owner !== '' && other === undefined)
       this.#follow(request, owner, [...ids, ...paths.filter((one) => this.#followed.has(one))]);
     const signature = `${this.#nameOf(request.edge, request)}\n${request.shape}`;
+    const serials = owners.length === 0 && request.protocol === 'http1' ? serialsIn(text) : [];
+    if (serials.length > 0) this.#early.set(request.receivedAt, { signature, serials });
+    else this.#count(request, signature, owners);
+  }
+
+  #count({ receivedAt }: Pick<RequestView, 'receivedAt'>, signature: string, owners: readonly string[]): void {
+    const [owner = ''] = owners;
     const count = (this.sightings.data.counts.get(`${owner} ${signature}`) ?? 0) + 1;
     const sent = this.sightings.data.sent.get(signature) ?? { owners: new Set(), mostOften: 0 };
     this.sightings.data.counts.set(`${owner} ${signature}`, count);
@@ -124,7 +160,18 @@ export class Owners {
       owners: sent.owners.add(owners.length),
       mostOften: Math.max(count, sent.mostOften),
     });
-    this.#owned.set(request.receivedAt, { signature, owners, count });
+    this.#owned.set(receivedAt, { signature, owners, count });
+  }
+
+  #ownersOf(ids: readonly string[]): readonly string[] {
+    return [...new Set(ids.flatMap((id) => this.#followed.get(id) || []))];
+  }
+
+  /** Another parameter may be a number that runs almost in step. Then the statement is left without an owner. */
+  #bySerial({ path }: RequestView, text: string, numbers: readonly string[]): readonly string[] {
+    if (!this.#hasSerials) return [];
+    const possible = this.#ownersOf(serialsAmong(path, numbers));
+    return possible.length === 1 ? possible : this.#ownersOf(serialsIn(text));
   }
 
   /** A response may list what others have ordered, so only a request shows that customers share an id. */
@@ -141,7 +188,10 @@ export class Owners {
       response += part;
       for (const id of part.match(anyId) ?? []) if (!this.#followed.has(id)) this.#followed.set(id, owner);
       const created = mayCreate && part !== '' ? createdBy(request.path, response) : undefined;
-      if (created !== undefined) claim(this.#atCallee(request, created));
+      if (created === undefined) return;
+      claim(this.#atCallee(request, created));
+      claim(serialOf(created));
+      this.#hasSerials = true;
     };
   }
 
@@ -150,6 +200,9 @@ export class Owners {
   }
 
   #end(record: TrafficRecord): void {
+    const early = this.#early.get(record.receivedAt);
+    if (early && this.#early.delete(record.receivedAt))
+      this.#count(record, early.signature, this.#ownersOf(early.serials));
     const owners = this.of(record);
     const isCall = record.published !== undefined || (record.protocol?.startsWith('http') && record.effect !== 'none');
     for (const key of isCall || (record.purpose === 'work' && isDurable(record)) ? owners : []) {

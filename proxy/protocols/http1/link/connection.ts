@@ -53,7 +53,7 @@ export interface ConnectionContext {
   /** Nanoseconds since the run began. */
   now(): number;
   view(head: RequestHead, receivedAt: number, operation: Operation): { request: RequestView; queue?: QueueCall };
-  decide(request: RequestView, isAnswered?: boolean, firstBytes?: Buffer): FaultAction | undefined;
+  decide(request: RequestView, isAnswered?: boolean, firstBytes?: Buffer, ofBody?: Buffer): FaultAction | undefined;
   decideBytes(direction: Direction, bytes: number): ByteAction | undefined;
   record(record: UnnumberedRecord, objects: readonly ObjectEvent[] | undefined): void;
   /** The callee refused the connection. */
@@ -177,7 +177,8 @@ export class Connection implements CallerConnection {
     this.#bodyWait = undefined;
     const { head, operation, bytes, end, receivedAt } = next;
     const { request, queue } = this.#context.view(head, Math.max(receivedAt, this.#resumedAt), operation);
-    const action = this.#context.decide(request, false, queue ? bytes : bytes.subarray(0, end));
+    const ofBody = queue || head.body.kind === 'none' ? undefined : bytes.subarray(end);
+    const action = this.#context.decide(request, false, queue ? bytes : bytes.subarray(0, end), ofBody);
     if (action?.does === 'hold' && action.isDeferred) {
       this.#unread.giveBack(bytes);
       void this.#defer(action.until);

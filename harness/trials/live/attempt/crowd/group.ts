@@ -1,8 +1,9 @@
 /** Several customers at once, each with the fault of one trial. */
 import type { Failure } from '../../../../../nemesis/aimed/index.ts';
+import { clients } from '../../../../../nemesis/index.ts';
 import type { Joint } from '../../../../../nemesis/joint.ts';
 import { killedBy, type Learned } from '../../../../learn/index.ts';
-import type { PlannedFailure, PlannedTrial } from '../../../../plan/index.ts';
+import { type PlannedFailure, type PlannedTrial, type SeenSeam, stepOf } from '../../../../plan/index.ts';
 import { awaitFault } from '../inject.ts';
 import type { Aim } from '../owners.ts';
 import type { Sightings } from '../sightings.ts';
@@ -19,7 +20,7 @@ const oneAtATime = ['http1', 'postgres', 'mysql', 'mongodb', 'smtp'];
  * job. `undefined`: its fault would touch other customers than its own. `owners`: those of a crowd without faults.
  */
 export function groupKeyOf(
-  { load }: AttemptContext,
+  { load, instance }: AttemptContext,
   { name, planned: [first, second] }: PlannedTrial,
   journey: Learned,
   owners: Sightings,
@@ -29,8 +30,14 @@ export function groupKeyOf(
   const isPlain = seam.doubt === undefined && !seam.isPoll && kind.lasts !== 'link' && seam.callees.size === 1;
   if (!isPlain || !oneAtATime.includes(seam.view?.protocol ?? '') || !owners.standsOut(seam, journey)) return undefined;
   const { failure } = kind;
-  if (failure.name === 'crash-point')
-    return failure.does === 'kill' && !failure.wholeRole ? `kill ${killedBy(first)}` : undefined;
+  if (failure.name === 'crash-point') {
+    // A later step would have to wait for the others, and have a fault too.
+    if (seam.from === clients && seam.request !== journey.seams[0]?.request) return undefined;
+    const role = killedBy(first) ?? '';
+    // The node that serves the customers need not be the one that leads.
+    const where = instance.nodesOf(role) > 1 && servesStep(role, seam, journey) ? ' in a step' : '';
+    return failure.does === 'kill' && !failure.wholeRole ? `kill ${role}${where}` : undefined;
+  }
   const { point, isStaleFirst } = load?.pauseOf(name) ?? {};
   // One BEGIN looks like another. And a successor can't be held for as long as the takeovers of others need.
   if (point?.kind === 'begin' || isStaleFirst) return undefined;
@@ -40,6 +47,11 @@ export function groupKeyOf(
   if (kind.endsWithRetries) return undefined;
   // Those that last share their wait.
   return kind.lasts === undefined ? 'loss' : 'every try';
+}
+
+function servesStep(role: string, seam: SeenSeam, { seams }: Learned): boolean {
+  const { to, view, record } = stepOf(seam, seams) ?? {};
+  return to === role && view?.mayWrite === true && (seam.record?.receivedAt ?? 0) < (record?.endedAt ?? 0);
 }
 
 /** `customers`: how many come, which is more than `trials` once those are halved. */

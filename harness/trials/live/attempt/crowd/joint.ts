@@ -3,13 +3,13 @@
  * member waits for the others. So it counts only if nothing has happened to its customer meanwhile.
  */
 import assert from 'node:assert';
-import type { RequestView } from '../../../../../core/contracts/links.ts';
+import type { FaultRule, RequestView } from '../../../../../core/contracts/links.ts';
 import { whyUnproven } from '../../../../../core/evidence/faults.ts';
 import { type FaultRecord, factsOf, type TrafficRecord } from '../../../../../core/evidence/index.ts';
 import { hasFailed } from '../../../../../core/evidence/storm.ts';
 import { takeover, wasStopped } from '../../../../../core/evidence/takeover.ts';
-import { maxOf } from '../../../../../core/util/extremes.ts';
 import { Joint } from '../../../../../nemesis/joint.ts';
+import { crashLabel } from '../../../../../nemesis/requests/crash.ts';
 import { pauseAtWork } from '../../../../../nemesis/takeover/index.ts';
 import type { Learned } from '../../../../learn/index.ts';
 import type { PlannedFailure, PlannedTrial } from '../../../../plan/index.ts';
@@ -18,6 +18,7 @@ import { isChange } from '../../../../workloads/index.ts';
 import type { Aim } from '../owners.ts';
 import type { AttemptContext } from '../types.ts';
 import type { Crowd } from './crowd.ts';
+import { lineUp } from './line-up.ts';
 import type { PlayedFault } from './types.ts';
 
 interface Scene {
@@ -37,9 +38,6 @@ export interface Member {
 /** Resolves with the function that puts the fault in place, which it does before it returns its promise. */
 type Prepare = (member: Member) => Promise<() => Promise<PlayedFault>>;
 
-/** Customers who start further apart than this keep their order. */
-const apartMs = 20;
-
 const failureOf = ({ planned }: PlannedTrial): PlannedFailure => planned[0] as PlannedFailure;
 const seamOf = (trial: PlannedTrial): PlannedFailure['seam'] => failureOf(trial).seam;
 
@@ -48,31 +46,51 @@ export async function holdTogether(
   trials: readonly PlannedTrial[],
   prepare: Prepare,
 ): Promise<readonly PlayedFault[]> {
-  const { plane, clock, signal } = crowd.instance.system;
+  const { plane } = crowd.instance.system;
   const [joint, progress] = [new Joint(trials.length), { hasEnded: false, hadNoAnswer: false }];
-  // The customer with the longest way starts first, so that all arrive at about the same time.
   const members = trials
     .toSorted((a, b) => seamOf(b).atMs - seamOf(a).atMs)
     .map((trial, at): Member => ({ trial, joint, progress, aim: crowd.owners.aimAt(failureOf(trial), learned, at) }));
-  const latestMs = maxOf(trials.map((trial) => seamOf(trial).atMs));
-  const delays = members.map(({ trial }, at) => latestMs - seamOf(trial).atMs + at * apartMs);
   const prepared = await Promise.all(members.map(prepare));
   const records: TrafficRecord[] = [];
   const stop = plane.onTraffic((record) => void records.push(record));
   const faults = prepared.map((begin) => begin());
-  const visits = Array.from({ length: customers }, (_, at) =>
-    clock.sleep(delays[at] ?? maxOf(delays) + apartMs, signal).then(() => crowd.arrive(learned)),
-  );
-  const visiting = Promise.all(visits).finally(() => {
+  const isKill = failureOf(members[0]?.trial as PlannedTrial).kind.failure.name === 'crash-point';
+  const stopKeeping = isKill ? plane.addRule(keepingStill(crowd, members, joint)) : undefined;
+  void joint.stopped.promise.then(stopKeeping);
+  const seams = members.map(({ trial }) => seamOf(trial));
+  const visiting = lineUp(crowd, learned, seams, customers).finally(() => {
     progress.hasEnded = true;
   });
-  const [played] = await Promise.all([Promise.all(faults), visiting]).finally(stop);
+  const [played] = await Promise.all([Promise.all(faults), visiting])
+    .finally(stop)
+    .finally(stopKeeping);
   return played.map((fault, at) => {
     const wentOn = hasGoneOn(crowd, members[at] as Member, records);
     return fault.missed === undefined && wentOn
       ? { ...fault, missed: 'its customer went on while it was held' }
       : fault;
   });
+}
+
+/**
+ * Another thread of the node may take up a held customer's work, as a worker does once the order is stored. Alone, the
+ * kill would have come before that. So its writes are kept back too, and are lost with the node.
+ */
+function keepingStill({ owners }: Crowd, members: readonly Member[], joint: Joint): FaultRule {
+  const isHeld = (customer: string): boolean =>
+    members.some(({ aim }) => aim.customer === customer && aim.heldAt !== undefined);
+  return {
+    id: 'kept still',
+    does: 'silence',
+    decide(request) {
+      const [owner, other] = owners.of(request);
+      const isOfHeld = owner !== undefined && other === undefined && isHeld(owner);
+      return isOfHeld && request.edge.from === joint.node && request.mayWrite
+        ? { label: crashLabel, does: 'silence', until: joint.stopped.promise }
+        : undefined;
+    },
+  };
 }
 
 /** Has its caller given up, or the node done more for that customer, before the node was struck? */

@@ -42,6 +42,12 @@ it.each(['order_id', 'purchase'])('follows a serial key in %s after the sequence
   expect(customers.map(({ finding }) => finding?.kind)).toEqual([undefined, 'doubled', undefined]);
 });
 
+it('takes the sum of a log for exact if it has all its rows, although a customer may lack them', () => {
+  const inexactAfter = (purchase: Purchase) =>
+    lookAfter([purchase], new Shop('order_id', undefined, 'audit_log', 0)).inexact;
+  expect([inexactAfter({}), inexactAfter({ parcels: 0 })]).toEqual([[], ['audit_log']]);
+});
+
 it('calls nothing lost for certain while its table has a row without an owner', () => {
   const shop = new Shop();
   shop.insert('payments', { order_id: 999, cents: 500 });

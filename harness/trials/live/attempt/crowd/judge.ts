@@ -164,7 +164,9 @@ export class CrowdJudge {
     if ([actual, ...possible].some(Number.isNaN)) return [{ name }];
     // A broker promises no more than at least once.
     if (sum.kind === 'topic' && actual >= possible[0]) return [];
-    if (isIn(actual, likely)) return likely[0] === likely[1] ? [] : [{ name }];
+    // A served customer may lack its rows in a log, and still fit. But if none is lacking, nothing is left open.
+    const isExact = [likely, possible].some(([least, most]) => least === actual && most === actual);
+    if (isIn(actual, likely)) return isExact ? [] : [{ name }];
     const isCertain = !isIn(actual, possible);
     const { effects, isTooMuch } = asIfByOne(sum, actual > likely[1], usual.effects);
     const { finding, ...rest } = this.#assess({
