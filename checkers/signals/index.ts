@@ -5,7 +5,7 @@
  * This judges the metrics, not the target, so it is never `invalid`. A signal that also raised an alarm without a fault
  * is not trusted: an operator would have silenced it.
  *
- * Only the first lane is sure to have a time without faults, so its thresholds hold for all lanes and shards.
+ * Only the first lane is sure to have a time without faults, so its thresholds hold for the other lanes too.
  */
 
 import { faultsOfWhole } from '../../core/evidence/coverage.ts';
@@ -29,7 +29,9 @@ export const signals: Checker = { name: 'signals', question, subject: 'run', app
 
 function canTell(evidence: RunEvidence): boolean {
   const { signals: samples, windows } = evidence;
-  if (faultsOfWhole(evidence).length === 0 || doubtOfBaseline(evidence) !== undefined) return false;
+  // A run that was resumed has no signals of the faults before.
+  const hasSampledFault = timelinesOf(evidence).some((one) => one.faults.length > 0 && (!one.part || one.alarms));
+  if (!hasSampledFault || doubtOfBaseline(evidence) !== undefined) return false;
   // Nobody has asked for the proxies' signals, so too few of them must not make a run unknown.
   if (samples.every(isFromProxies))
     return readSignals(samples).signals.some((signal) => normalOf(signal, windows) !== undefined);

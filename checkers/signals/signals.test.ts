@@ -293,6 +293,8 @@ describe('signals, among other checkers', () => {
   it('applies to runs with faults and clean samples, and never makes a run valid', async () => {
     expect(signals.applies?.(evidence({ samples: [up] }))).toBe(true);
     expect(signals.applies?.(evidence({ samples: [up], faults: [] }))).toBe(false);
+    const ofEarlierRun = { isAll: true, scope: [], entries: [], faultsOfParts: [fault(20, 25, 'earlier/pause-1')] };
+    expect(signals.applies?.({ ...evidence({ samples: [up], faults: [] }), coverage: ofEarlierRun })).toBe(false);
     expect(signals.applies?.(evidence({ samples: [] }))).toBe(false);
     expect((await composeVerdict(evidence({ samples: [up] }), [signals], noLimits)).verdict).toBe('unknown');
   });

@@ -21,6 +21,12 @@ it('takes no late work for retries, although the load had none before the storm'
   expect((await check([link])).verdict).toBe('valid');
 });
 
+it('dates a recovery by the first customers after it, and not by the time in which none came', async () => {
+  const arrived = phases(4, 4, 4).map((count, second) => (second >= 18 && second < 30 ? 0 : count));
+  const { summary } = await check([linkOf('api', 'rates', 1)], { arrived, served: arrived });
+  expect(summary).toContain('served again within 11 s');
+});
+
 it('names the storms that the time left out', async () => {
   const { summary } = await check([linkOf('api', 'rates', 1)], { planned: ['errors of rates', 'a stall of db'] });
   expect(summary).toContain('left out a stall of db.');

@@ -36,7 +36,10 @@ export interface PartHistory {
   readonly part: string;
   readonly history: readonly Operation[];
   readonly windows: readonly RunWindow[];
-  /** By signal: when it was beyond the threshold that the first part has learned. Absent: none was sampled. */
+  /**
+   * By signal: when it was beyond its threshold, which a lane takes from the first of its shard. Absent: none was
+   * sampled.
+   */
   readonly alarms?: Readonly<Record<string, readonly Alarm[]>>;
 }
 

@@ -109,7 +109,15 @@ export function recoveredAt(
     const answers = inner.some((link) => link.to === callee && answeredOn(link, span) > 0);
     // A worker whose loop has died makes no request, so its link would count as calm.
     const areAllBack = regulars.every((link) => answeredOn(link, { from: failing.to, to: span.to }) > 0);
-    if (isCalm && answers && areAllBack && areServedIn(span, load)) return from;
+    if (isCalm && answers && areAllBack && areServedIn(span, load))
+      return Math.min(deadline, withoutGap(from, usual, load));
   }
   return undefined;
+}
+
+/** While no customer comes, as when a full backlog keeps them away, nothing shows that they would be served. */
+function withoutGap(from: number, usual: Seconds, { customers: { arrived } }: LinkLoad): number {
+  const apartSeconds = Math.ceil((usual.to - usual.from) / Math.max(1, sumIn(arrived, usual)));
+  const first = arrived.findIndex((count, second) => second >= from && count > 0);
+  return Math.max(from, first - apartSeconds);
 }

@@ -9,7 +9,7 @@ function periodOf(request: object, callsAgoMs: readonly (number | undefined)[], 
   const listeners: ((record: object) => void)[] = [];
   let [now, calls] = [0, [] as object[]];
   const system = {
-    ...{ ends: [], clock: { now: () => now } },
+    ...{ ends: [], startedAt: 0, clock: { now: () => now } },
     plane: { onTraffic: (listener: (record: object) => void) => listeners.push(listener), inFlight: () => calls },
     settler: { activity: { background: { signatureOf: ({ name }: { name: string }) => name } } },
   };

@@ -149,7 +149,8 @@ export class Periods {
   /** `ofCustomers`: the signatures of the requests that come for each customer, and so at the pace of the trials. */
   longestMs(ofCustomers: ReadonlySet<string>): number {
     const counts = (one: Series): boolean =>
-      !ofCustomers.has(one.signature) && !(this.#isInDoubt(one) && this.#dueWithinMs(one, one.periodMs) === 0);
+      !ofCustomers.has(one.signature) &&
+      !(this.#isInDoubt(one) && this.#dueWithinMs(one, one.periodMs, this.#bootMs) === 0);
     return maxOf([0, ...this.#series.values().map((one) => (counts(one) ? one.periodMs : 0))]);
   }
 
@@ -177,19 +178,24 @@ export class Periods {
       const { signature, lifeFrom, firstAt } = series;
       if (ofCustomers.has(signature)) return 0;
       const doubtedMs = this.#isInDoubt(series) ? everyMsOf(series) : undefined;
-      if (doubtedMs !== undefined) return this.#dueWithinMs(series, doubtedMs);
+      if (doubtedMs !== undefined) return this.#dueWithinMs(series, doubtedMs, this.#bootMs);
       const everyMs = msOf(firstAt - (lifeFrom === this.#beganAt ? startedAt : lifeFrom));
       return everyMs > everyMsMax || settled.has(signature) ? 0 : this.#dueWithinMs(series, everyMs);
     });
     return maxOf([0, ...times]);
   }
 
+  /** A process sets its timers so long after the end of the one before, at most. */
+  get #bootMs(): number {
+    return startMs + msOf(this.#beganAt - this.#system.startedAt);
+  }
+
   /** If it were a timer with that period. 0: some process of its node has been silent for too long. */
-  #dueWithinMs({ signature, last }: Series, everyMs: number): number {
+  #dueWithinMs({ signature, last }: Series, everyMs: number, bootMs = 0): number {
     const { ends, clock } = this.#system;
     const lives = [this.#beganAt, ...ends.flatMap(({ node, at }) => (node === last.from ? at : []))];
     const overdueMs = lives.map((from, at) => {
-      const latest = this.#series.get(`${last.from} ${from} ${signature}`)?.last.receivedAt ?? from;
+      const latest = this.#series.get(`${last.from} ${from} ${signature}`)?.last.receivedAt ?? from + nsOf(bootMs);
       return msOf((lives[at + 1] ?? clock.now()) - latest) - everyMs - slackMs;
     });
     return overdueMs.some((ms) => ms > 0) ? 0 : -(overdueMs.at(-1) ?? 0);

@@ -43,7 +43,9 @@ export class Arrivals {
   readonly #servedAt = new Map<string, number>();
   #copy: Run;
   #capacity = 0;
-  /** Until then, nobody joins a full backlog. */
+  /**
+   * Until then, nobody joins a full backlog, unless a customer fails. Such a backlog may drain only for lack of load.
+   */
   #drainsUntil = 0;
   #pace = { rate: 1, concurrency: undefined as number | undefined };
 
@@ -154,8 +156,10 @@ export class Arrivals {
           const visiting = crowd.arrive(this.#journeys.find(({ name }) => name === f) as Learned);
           running.add(visiting);
           const { key, to, outcome } = await visiting.finally(() => running.delete(visiting));
-          if (outcome !== 'served')
+          if (outcome !== 'served') {
+            this.#drainsUntil = 0;
             return { type: 'info', error: { code: 'indeterminate', message: 'a step got no answer' } };
+          }
           this.#servedAt.set(key, to);
           return { type: 'ok', value: null };
         },

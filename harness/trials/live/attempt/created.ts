@@ -45,8 +45,14 @@ export const serialsIn = (text: string): readonly string[] =>
     serialsOf(thing, number),
   );
 
-/** Those that a statement with such parameters may have, by the names of its columns. */
+/**
+ * Those that a statement with such parameters may have, by the columns that it gives a parameter. None if a row's own
+ * id is among those, since that often runs in step with them.
+ */
 export function serialsAmong(statement: string, numbers: readonly string[]): readonly string[] {
-  const things = new Set([...statement.matchAll(/(?<![a-z])([a-z]{1,30}?)_?id\b/gi)].map(([, thing = '']) => thing));
+  const inserted = /^\s*insert into [^(]+\(([^)]*)\)/i.exec(statement)?.[1];
+  const columns = inserted?.match(/\w+/g) ?? statement.match(/\b\w+(?="? ?= ?\$)/g) ?? [];
+  if (columns.some((column) => column.toLowerCase() === 'id')) return [];
+  const things = new Set(columns.flatMap((column) => /([a-z]{1,30}?)_?id$/i.exec(column)?.[1] ?? []));
   return [...things].flatMap((thing) => numbers.flatMap((number) => serialsOf(thing, number)));
 }

@@ -23,7 +23,7 @@ function tracking({ isBackground = false } = {}) {
     names: { steady: (name: string) => name },
   } as unknown as Instance);
   let receivedAt = 0;
-  function send(body: string | Buffer, more: Partial<RequestView> = {}): RequestView {
+  function send(body: string | Buffer, more: Partial<RequestView> = {}, behindHead = ''): RequestView {
     const request: RequestView = {
       method: 'UPDATE',
       shape: 's',
@@ -33,7 +33,7 @@ function tracking({ isBackground = false } = {}) {
       headers: {},
       ...more,
     };
-    rules[0]?.read?.(request, Buffer.from(body));
+    rules[0]?.read?.(request, Buffer.from(body), Buffer.from(behindHead));
     rules[0]?.decide(request);
     return request;
   }
@@ -46,6 +46,12 @@ it('finds owners in the headers and the body, and counts a repeated id once', ()
   const { owners, send } = tracking();
   const requests = [send('', { headers: { key: `${ann}000` } }), send(`${ann}000 ${ann}001 ${bob}000`), send('')];
   expect(requests.map(owners.of)).toEqual([[ann], [ann, bob], []]);
+});
+
+it('finds an owner in what has come of the body of HTTP, but does not rely on that', () => {
+  const { owners, send } = tracking();
+  const request = send('POST /orders', { protocol: 'http1' }, `{"customer":"${ann}000"}`);
+  expect([owners.of(request), owners.sightings.haveIds(seamAt(1))]).toEqual([[ann], false]);
 });
 
 it('keeps interleaved transactions apart, and gives no owner to the next one on a connection', () => {
@@ -118,6 +124,9 @@ describe('a serial id', () => {
     [bound('86'), statement('select * from payments where order_id = $1'), [bob]],
     ['{"paymentId":85,"quantity":86,"reorderId":85}', {}, []],
     [bound(85), statement('select * from payments where user_id = $1'), []],
+    [bound(85), statement('select id, order_id from payments where id = $1'), []],
+    [bound(85), statement('update payments set cents = $1 returning order_id'), []],
+    [bound(85, 86), statement('insert into lines (order_id, quantity) values ($1, $2)'), []],
     [bound(85, 86), statement('update payments set order_id = $1 where id = $2'), []],
   ])('is followed under its name: %#', (body, more, expected) => {
     const { owners, send } = withOrders();
@@ -139,7 +148,7 @@ describe('a serial id', () => {
     const call = send('{"orderId":85}', { protocol: 'http1' });
     placed.readResponse?.(Buffer.from(`${ok}{"id":85}`));
     end(call, {});
-    expect([owners.of(call), owners.sightings.haveIds(seamAt(1))]).toEqual([[ann], true]);
+    expect([owners.of(call), owners.sightings.haveIds(seamAt(1))]).toEqual([[ann], false]);
   });
 
   it('is not followed at another service, or if two customers have got it', () => {

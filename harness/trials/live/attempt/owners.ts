@@ -47,7 +47,7 @@ export class Owners {
   readonly firstInStorm = new Map<string, string>();
   readonly #instance: Instance;
   readonly #anyKey: RegExp;
-  readonly #texts = new WeakMap<RequestView, string>();
+  readonly #texts = new WeakMap<RequestView, { readonly first: string; readonly body: string }>();
   /** By the time of their arrival. */
   readonly #owned = new Map<number, Owned>();
   /** By an id or a path that the system has given. Empty: several customers have sent it. */
@@ -69,8 +69,10 @@ export class Owners {
     this.#anyKey = keyPatternOf(idPrefix);
     const removeRule = plane.addRule({
       id: 'owners',
-      read: (request, ...parts) =>
-        void this.#texts.set(request, parts.map((part) => part?.toString('latin1', 0, searchedBytes)).join('')),
+      read: (request, ...parts) => {
+        const [first = '', body = ''] = parts.map((part) => part?.toString('latin1', 0, searchedBytes));
+        this.#texts.set(request, { first, body });
+      },
       decide: (request) => void this.#begin(request),
     });
     const stopListening = plane.onTraffic((record) => this.#end(record));
@@ -132,20 +134,27 @@ export class Owners {
 
   #begin(request: RequestView): void {
     if (request.purpose === 'setup') return;
-    const text = [request.path, ...Object.values(request.headers), this.#texts.get(request)].join(' ');
-    const bound = request.protocol === 'postgres' ? (this.#texts.get(request) ?? '').slice(-boundBytes) : '';
+    const { first = '', body = '' } = this.#texts.get(request) ?? {};
+    const head = [request.path, ...Object.values(request.headers), first].join(' ');
+    const text = `${head} ${body}`;
+    const bound = request.protocol === 'postgres' ? first.slice(-boundBytes) : '';
     const { numbers, uuids } = parametersIn(Buffer.from(bound, 'latin1'));
-    const [keys, ids] = [text.match(this.#anyKey), [...(text.match(anyId) ?? []), ...uuids]];
+    const [ofHead, ofBody] = [[...(head.match(anyId) ?? []), ...uuids], body.match(anyId) ?? []];
     const paths =
       request.protocol === 'http1' ? resourcesIn(request.path).map((one) => this.#atCallee(request, one)) : [];
-    const named = this.#withTransaction(request, keys ?? this.#ownersOf([...ids, ...paths]));
-    const owners = named.length > 0 ? named : this.#withTransaction(request, this.#bySerial(request, text, numbers));
+    const sure = this.#withTransaction(request, head.match(this.#anyKey) ?? this.#ownersOf([...ofHead, ...paths]));
+    const otherwise = (): readonly string[] => {
+      const named = body.match(this.#anyKey) ?? this.#ownersOf(ofBody);
+      return named.length > 0 ? named : this.#bySerial(request, text, numbers);
+    };
+    const owners = sure.length > 0 ? sure : this.#withTransaction(request, otherwise());
     if (owners.length === 0 && this.#instance.system.settler.activity.background.mayInclude(request)) return;
     const [owner = '', other] = owners;
     if (request.edge.from === clients && owner !== '' && !this.#arrivals.includes(owner)) this.#arrivals.push(owner);
     if (owner !== '' && other === undefined)
-      this.#follow(request, owner, [...ids, ...paths.filter((one) => this.#followed.has(one))]);
+      this.#follow(request, owner, [...ofHead, ...ofBody, ...paths.filter((one) => this.#followed.has(one))]);
     const signature = `${this.#nameOf(request.edge, request)}\n${request.shape}`;
+    if (sure.length === 0) this.sightings.data.unsure.add(signature);
     const serials = owners.length === 0 && request.protocol === 'http1' ? serialsIn(text) : [];
     if (serials.length > 0) this.#early.set(request.receivedAt, { signature, serials });
     else this.#count(request, signature, owners);

@@ -9,6 +9,8 @@ interface Sighted {
   readonly counts: Map<string, number>;
   /** By signature: how many owners such requests have had, and how often one customer has sent it at most. */
   readonly sent: Map<string, { readonly owners: Set<number>; mostOften: number }>;
+  /** The signatures of requests whose owner may show too late for a fault: in a body, or by a serial number. */
+  readonly unsure: Set<string>;
   /** By name: requests that have had no effect. */
   readonly inVain: Set<string>;
   /** By the name of a durable write: the customers who have caused one. */
@@ -24,13 +26,15 @@ export const twinsOf = (seam: SeenSeam, { seams, unsteady }: Learned): readonly 
 export class Sightings {
   readonly data: Sighted;
 
-  constructor(data: Sighted = { counts: new Map(), sent: new Map(), inVain: new Set(), writers: new Map() }) {
+  constructor(
+    data: Sighted = { counts: new Map(), sent: new Map(), unsure: new Set(), inVain: new Set(), writers: new Map() },
+  ) {
     this.data = data;
   }
 
-  /** Has each such request had an owner? */
+  /** Is each such request sure to have an owner when it arrives? */
   haveIds(seam: SeenSeam): boolean {
-    return this.data.sent.get(signatureOf(seam))?.owners.has(0) === false;
+    return this.data.sent.has(signatureOf(seam)) && !this.data.unsure.has(signatureOf(seam));
   }
 
   /**

@@ -8,6 +8,7 @@ import { whyUnproven } from '../../../../../core/evidence/faults.ts';
 import { type FaultRecord, factsOf, type TrafficRecord } from '../../../../../core/evidence/index.ts';
 import { hasFailed } from '../../../../../core/evidence/storm.ts';
 import { takeover, wasStopped } from '../../../../../core/evidence/takeover.ts';
+import { msOf } from '../../../../../core/util/nanoseconds.ts';
 import { Joint } from '../../../../../nemesis/joint.ts';
 import { crashLabel } from '../../../../../nemesis/requests/crash.ts';
 import { pauseAtWork } from '../../../../../nemesis/takeover/index.ts';
@@ -37,6 +38,9 @@ export interface Member {
 
 /** Resolves with the function that puts the fault in place, which it does before it returns its promise. */
 type Prepare = (member: Member) => Promise<() => Promise<PlayedFault>>;
+
+/** A kill takes at most about so long. */
+const killMs = 100;
 
 const failureOf = ({ planned }: PlannedTrial): PlannedFailure => planned[0] as PlannedFailure;
 const seamOf = (trial: PlannedTrial): PlannedFailure['seam'] => failureOf(trial).seam;
@@ -75,17 +79,18 @@ export async function holdTogether(
 
 /**
  * Another thread of the node may take up a held customer's work, as a worker does once the order is stored. Alone, the
- * kill would have come before that. So its writes are kept back too, and are lost with the node.
+ * kill would have come before that. So its writes are kept back too, and are lost with the node. But one that follows
+ * at once might have passed alone too, so that one leaves its trial in doubt.
  */
 function keepingStill({ owners }: Crowd, members: readonly Member[], joint: Joint): FaultRule {
-  const isHeld = (customer: string): boolean =>
-    members.some(({ aim }) => aim.customer === customer && aim.heldAt !== undefined);
+  const isHeld = (customer: string, at: number): boolean =>
+    members.some(({ aim }) => aim.customer === customer && msOf(at - (aim.heldAt ?? at)) > killMs);
   return {
     id: 'kept still',
     does: 'silence',
     decide(request) {
       const [owner, other] = owners.of(request);
-      const isOfHeld = owner !== undefined && other === undefined && isHeld(owner);
+      const isOfHeld = owner !== undefined && other === undefined && isHeld(owner, request.receivedAt);
       return isOfHeld && request.edge.from === joint.node && request.mayWrite
         ? { label: crashLabel, does: 'silence', until: joint.stopped.promise }
         : undefined;

@@ -1,6 +1,6 @@
 /** Screens several trials at once. Each is either cleared, or left for a try of its own. */
 import assert from 'node:assert';
-import { isLog, parseLine, tablesOf } from '../../../../../checkers/effects/index.ts';
+import { isLog, tablesOf } from '../../../../../checkers/effects/index.ts';
 import type { DueGroup } from '../../../verdict/index.ts';
 import {
   type Examples,
@@ -55,9 +55,10 @@ export async function* screen(lane: Lane, { trials }: DueGroup): Task {
   if (context && read) recordLate(context, read.late);
   const odd = hit.filter((trial) => !asExpected.includes(trial) || read?.odd.some((one) => one === customerOf(trial)));
   const { strays, crowd } = look.observed;
-  // It doesn't matter whose the rows of a log are, or those of a table that is only summed.
-  const summed = tablesOf(lane.instances.crowding?.observer.sums.all.map(({ usual }) => parseLine(usual)) ?? []);
-  const uncertain = (crowd.uncertain ?? []).filter((table) => !isLog(table) && !summed.includes(table));
+  // Nobody owns the rows of a table that is only summed. And a log is right if it fits each customer.
+  const owned = tablesOf(look.customers.flatMap(({ changes }) => changes));
+  const allFit = look.customers.every(({ finding, suspects }) => finding === undefined && suspects.length === 0);
+  const uncertain = (crowd.uncertain ?? []).filter((table) => !allFit || (owned.includes(table) && !isLog(table)));
   const areRowsClear = [...look.ofAll, ...look.inexact, ...strays, ...uncertain].length === 0;
   // Without the odd ones, the shared numbers of the others may be exact. So those get another group.
   const isClean = isWell && ends.every(({ how }) => how === 'killed');
