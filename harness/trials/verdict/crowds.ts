@@ -39,9 +39,12 @@ export function groupAround(name: string, lane: Log, trials: readonly TrialState
   if (sort !== 'loss' && !tries.some(({ isTakenOver }) => isTakenOver || sort === 'kill')) return undefined;
   const alone = new Set([...inDoubtIn(lane), ...likelyOutagesIn(lane, trials).map((one) => one.trial.name)]);
   const names = new Set(alike.map((one) => one.trial.name));
+  // A kill or a pause costs as much in a group as alone.
+  const clearedLeast = sort === 'loss' ? 1 : 2;
   const fruitless = groupsIn(lane).filter(
     ({ trials: all, inDoubt, faults }) =>
-      names.has(all[0] ?? '') && faults.filter((fault) => !inDoubt.includes(fault.name)).length < 2,
+      names.has(all[0] ?? '') &&
+      (faults.length < 2 || faults.filter((fault) => !inDoubt.includes(fault.name)).length < clearedLeast),
   );
   const members = alike
     .filter((one) => one.nextTry && one.tries.length === 0 && one.trial.journey === trial?.journey)
