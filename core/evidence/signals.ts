@@ -10,6 +10,13 @@ export interface SignalSample {
   readonly value?: number;
 }
 
+/** A background job that only one node of its role has done before the faults. */
+export interface LedJob {
+  readonly job: string;
+  readonly role: string;
+  readonly longestSilenceNs: number;
+}
+
 /** A signal was beyond its threshold. */
 export interface Alarm {
   /** Since when the signal has been unsettled: earlier than `beganAt` if it only dipped below its threshold between. */

@@ -8,6 +8,7 @@ import path from 'node:path';
 import type { Hooks } from '../../core/contracts/hooks.ts';
 import type { EvidenceNode, FaultRecord, RunControl, RunEvidence, RunWindow } from '../../core/evidence/index.ts';
 import { idLengths } from '../../core/evidence/journeys.ts';
+import type { LedJob } from '../../core/evidence/signals.ts';
 import { createRecorder, type JsonLinesFile, openJsonLines, type Recorder } from '../../core/history/index.ts';
 import { defined } from '../../core/util/defined.ts';
 import { messageOf } from '../../core/util/message-of.ts';
@@ -99,6 +100,8 @@ export interface Seen {
   ratePerSecond: number | undefined;
   fitted?: FittedLoad;
   backgroundWork?: BackgroundWork;
+  /** Only a copy with a time without faults can learn them, so it tells the other copies and lanes. */
+  ledJobs?: { get(): readonly LedJob[] | undefined; set(jobs: readonly LedJob[]): void };
   /** The nodes that counted as ready only because they have opened a port that they don't list. */
   onlyListening?: Set<string>;
   /** When each served customer of a load ended, by its key. */

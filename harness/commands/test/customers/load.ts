@@ -112,6 +112,7 @@ export class CustomerLoad implements Load {
   onLearned({ masks, journeys, ages, rulings, instance }: AttemptContext): void {
     void instance.system.lines?.end();
     this.#learned = { masks, journeys, ages, rulings };
+    this.#run.seen.ledJobs = this.#share.ledJobs();
     this.#arrivals = new Arrivals(this.#copies.current, journeys);
     this.follow(this.#copies.current);
   }

@@ -40,6 +40,7 @@ import { budgetIsUsedUp, deadlineMsOf } from '../budget/index.ts';
 import { endJournal, publishSoFar, withFindings } from '../findings/index.ts';
 import { invariantsOf } from './invariants.ts';
 import { joinLanes, logSoFar } from './lanes.ts';
+import { removeLedJobs, sharedLedJobs } from './led-jobs.ts';
 import { type Part, readLane } from './part.ts';
 import { Phases } from './phases.ts';
 import { type Resumed, readResumed, runsToLearnFrom } from './resumed.ts';
@@ -245,7 +246,7 @@ export class Share {
     const claims = this.#claims;
     const killAt = deadlineMs && (this.wishes.beganAt ?? Date.parse(run.clock.startedAtIso)) + deadlineMs + graceMs;
     const lanes = await others.join(isBroken || isStopped || isOver, killAt);
-    if (claims !== undefined) removeStormLanes(claims);
+    if (claims !== undefined) for (const remove of [removeStormLanes, removeLedJobs]) remove(claims);
     run.seen.leftovers = [...run.seen.leftovers, ...others.leftovers];
     const parts = await Promise.all(lanes.map((lane) => readLane(lane, run.directory)));
     for (const lane of lanes.filter((_, at) => parts[at]?.verdict === undefined))
@@ -257,6 +258,10 @@ export class Share {
   /** See `storm-lanes.ts`. It does nothing in a further lane. */
   postStormLanes(decided: Rehearsed): void {
     if (this.#claims !== undefined && this.options.lane === undefined) postStormLanes(this.#claims, decided);
+  }
+
+  ledJobs(): ReturnType<typeof sharedLedJobs> {
+    return sharedLedJobs(this.#claims, this.options.lane === undefined);
   }
 
   /** In a further lane: waits until the first has rehearsed. */

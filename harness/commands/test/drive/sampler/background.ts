@@ -1,7 +1,7 @@
 /** Which node does the background work, when that changes, and how long customers wait for it. */
 import type { SignalSample, TrafficRecord } from '../../../../../core/evidence/index.ts';
 import { isInner } from '../../../../../core/evidence/link-load.ts';
-import { proxiesNode, proxySignals } from '../../../../../core/evidence/signals.ts';
+import { type LedJob, proxiesNode, proxySignals } from '../../../../../core/evidence/signals.ts';
 import { hasFailed } from '../../../../../core/evidence/storm.ts';
 import { maxOf } from '../../../../../core/util/extremes.ts';
 import { isLike } from '../../../../../nemesis/takeover/work.ts';
@@ -9,29 +9,33 @@ import type { Run } from '../../../../runs/index.ts';
 import { isChange } from '../../../../workloads/index.ts';
 import type { LinkMeter } from '../link-meter.ts';
 
-type Known = Pick<Run['seen'], 'backgroundWork' | 'servedAt'>;
+type Known = Pick<Run['seen'], 'backgroundWork' | 'servedAt' | 'ledJobs'>;
 
 /** A job has a leader if one node did all its work before the faults, in at least so many samples. */
 const samplesLeast = 4;
 const silenceLeastNs = 1.5e9;
 
-interface Leader {
-  readonly role: string;
-  node: string;
-  workedAt: number;
-  /** The next three are learned before the faults. */
-  longestSilenceNs: number;
-  samples: number;
-  isShared: boolean;
-  /** Absent until the first sample after that. A counter must begin at 0, or its first increase is lost. */
-  takeovers?: number;
+/** As it is learned before the faults. */
+interface Job extends LedJob {
+  readonly node: string;
+  readonly workedAt: number;
+  readonly samples: number;
+  readonly isShared: boolean;
+}
+
+interface Leader extends LedJob {
+  /** Absent until this copy has seen the job. */
+  node?: string | undefined;
+  workedAt?: number | undefined;
+  takeovers: number;
 }
 
 export class BackgroundSampler {
   readonly #meter: LinkMeter;
   readonly #known: Known;
   /** By job. The nodes of a role may share one job, as consumers of a queue, while only a leader does another. */
-  readonly #leaders = new Map<string, Leader>();
+  readonly #jobs = new Map<string, Job>();
+  #leaders: readonly Leader[] | undefined;
 
   constructor(meter: LinkMeter, known: Known) {
     this.#meter = meter;
@@ -52,12 +56,17 @@ export class BackgroundSampler {
       (one) => this.#jobOf(one) ?? roleOf(one.from),
     )) {
       const nodes = records.map(({ from }) => from);
-      if (isBeforeFaults) this.#learn(job, nodes, time);
-      else this.#follow(job, nodes, time);
+      if (this.#leaders !== undefined) this.#follow(job, nodes, time);
+      else if (isBeforeFaults) this.#learn(job, nodes, time);
     }
+    // Only now, because a counter must begin at 0, or its first increase is lost.
+    this.#leaders ??= this.#ledJobs(isBeforeFaults)?.map((one) => {
+      const { node, workedAt, isShared = true } = this.#jobs.get(one.job) ?? {};
+      return { ...one, ...(!isShared && { node, workedAt }), takeovers: 0 };
+    });
     return [
       ...[...work].map(([node, { length }]) => ({ time, node, name: proxySignals.work, value: length })),
-      ...(isBeforeFaults ? [] : this.#takeovers(time)),
+      ...this.#takeovers(time),
       ...this.#lag(writes, time),
     ];
   }
@@ -81,9 +90,10 @@ export class BackgroundSampler {
   }
 
   #learn(job: string, nodes: readonly string[], time: number): void {
-    const before = this.#leaders.get(job);
+    const before = this.#jobs.get(job);
     const node = before?.node ?? nodes[0] ?? '';
-    this.#leaders.set(job, {
+    this.#jobs.set(job, {
+      job,
       role: this.#meter.roleOf(node),
       node,
       workedAt: time,
@@ -93,25 +103,35 @@ export class BackgroundSampler {
     });
   }
 
+  /** `undefined`: no copy has learned them yet. */
+  #ledJobs(isBeforeFaults: boolean): readonly LedJob[] | undefined {
+    const told = this.#known.ledJobs?.get();
+    if (told !== undefined || isBeforeFaults) return told;
+    const own = [...this.#jobs.values()].flatMap(({ job, role, longestSilenceNs, isShared, samples }) =>
+      !isShared && samples >= samplesLeast ? { job, role, longestSilenceNs } : [],
+    );
+    this.#known.ledJobs?.set(own);
+    return own;
+  }
+
   /** The leader must have fallen silent, so the stale write of its predecessor is no second takeover. */
   #follow(job: string, nodes: readonly string[], time: number): void {
-    const leader = this.#leaders.get(job);
+    const leader = this.#leaders?.find((one) => one.job === job);
     if (leader === undefined) return;
-    if (!nodes.includes(leader.node)) {
-      if (leader.takeovers === undefined || time - leader.workedAt <= leader.longestSilenceNs) return;
-      leader.node = nodes[0] ?? '';
+    leader.node ??= nodes[0];
+    if (!nodes.includes(leader.node ?? '')) {
+      if (time - (leader.workedAt ?? time) <= leader.longestSilenceNs) return;
+      leader.node = nodes[0];
       leader.takeovers += 1;
     }
     leader.workedAt = time;
   }
 
   #takeovers(time: number): readonly SignalSample[] {
-    const leaders = [...this.#leaders.values()].filter(({ isShared, samples }) => !isShared && samples >= samplesLeast);
-    for (const leader of leaders) leader.takeovers ??= 0;
     // One takeover moves all jobs of a leader.
-    return [...Map.groupBy(leaders, ({ role }) => role)].map(([role, own]) => ({
+    return [...Map.groupBy(this.#leaders ?? [], ({ role }) => role)].map(([role, own]) => ({
       ...{ time, node: proxiesNode, name: proxySignals.takeovers },
-      ...{ labels: { role }, value: maxOf(own.map(({ takeovers = 0 }) => takeovers)) },
+      ...{ labels: { role }, value: maxOf(own.map(({ takeovers }) => takeovers)) },
     }));
   }
 

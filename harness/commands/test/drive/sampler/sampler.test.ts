@@ -1,5 +1,9 @@
-import { describe, expect, it } from 'vitest';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import type { TrafficRecord } from '../../../../../core/evidence/index.ts';
+import { sharedLedJobs } from '../../parts/led-jobs.ts';
 import { LinkMeter } from '../link-meter.ts';
 import { BackgroundSampler } from './background.ts';
 import { linkSamples } from './links.ts';
@@ -62,6 +66,27 @@ describe('background work', () => {
       ),
     );
     expect(samples.findLast(({ name }) => name === 'takeovers_total')?.value).toBe(expected);
+  });
+
+  it('has the leaders of the first lane in one that has no time without faults', () => {
+    const folder = mkdtempSync(path.join(tmpdir(), 'seamproof-led-jobs-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const takeoversIn = (turns: string, isFirstLane: boolean) => {
+      const meter = newMeter();
+      const sampler = new BackgroundSampler(meter, {
+        ledJobs: sharedLedJobs(path.join(folder, 'claims'), isFirstLane),
+      });
+      const samples = [...turns].flatMap((turn, at) =>
+        sampler.next(/\d/.test(turn) ? [write(meter, `worker-${turn}`, at / 2)] : [], at * 0.5e9, turn !== '|'),
+      );
+      return samples.findLast(({ name }) => name === 'takeovers_total')?.value;
+    };
+    const ofSecond = '.22....11';
+    expect([takeoversIn(ofSecond, false), takeoversIn('111111|', true), takeoversIn(ofSecond, false)]).toEqual([
+      undefined,
+      0,
+      1,
+    ]);
   });
 
   it('is not what a service writes for a request, and lags from the end of its customer', () => {
