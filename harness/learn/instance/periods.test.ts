@@ -5,7 +5,7 @@ import type { RunningSystem } from './running-system.ts';
 const gapNs = 71e9;
 
 /** `callsAgoMs`: for each round, for how long a call of that node has been open. */
-function periodOf(request: object, callsAgoMs: readonly (number | undefined)[], silenceNs = 0) {
+function periodOf(request: object, callsAgoMs: readonly (number | undefined)[], silenceNs = 0, withDoubted = false) {
   const listeners: ((record: object) => void)[] = [];
   let [now, calls] = [0, [] as object[]];
   const system = {
@@ -24,7 +24,7 @@ function periodOf(request: object, callsAgoMs: readonly (number | undefined)[], 
     }
   }
   now += silenceNs;
-  return [periods.longestMs(new Set()), periods.jobs.length, periods.unsureForMs(new Set(), 125_000)];
+  return [periods.longestMs(new Set()), periods.jobs(withDoubted).length, periods.unsureForMs(new Set(), 125_000)];
 }
 
 const alone = [undefined, undefined, undefined];
@@ -37,6 +37,10 @@ it.each([
   ['just after a call once more, as on a busy node', [5, 5, 5, 5], [71_000, 1, 0]],
 ])('a node sends a statement at equal gaps, %s', (_, callsAgoMs, expected) => {
   expect(periodOf({ name: 'SELECT keys' }, callsAgoMs)).toEqual(expected);
+});
+
+it('takes a period in doubt for a job in a run that may not wait for the next round', () => {
+  expect(periodOf({ name: 'SELECT keys' }, [5, 5, 5], 0, true)[1]).toBe(1);
 });
 
 it('forgets equal gaps between calls once the next round is overdue', () => {

@@ -155,11 +155,11 @@ export class Periods {
   }
 
   /** Those that have been seen so far. Each node that runs one has an entry. */
-  get jobs(): readonly (PeriodicJob & { readonly record: TrafficRecord })[] {
+  jobs(withDoubted = false): readonly (PeriodicJob & { readonly record: TrafficRecord })[] {
     return [...this.#series.values()].flatMap((series) => {
       const { signature, last: record } = series;
       const everyMs = everyMsOf(series);
-      const isJob = everyMs !== undefined && this.#goesOn(series, everyMs) && !this.#isInDoubt(series);
+      const isJob = everyMs !== undefined && this.#goesOn(series, everyMs) && (withDoubted || !this.#isInDoubt(series));
       return isJob ? { signature, everyMs, record } : [];
     });
   }

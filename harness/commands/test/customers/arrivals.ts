@@ -44,7 +44,7 @@ export class Arrivals {
   #copy: Run;
   #capacity = 0;
   /**
-   * Until then, nobody joins a full backlog, unless a customer fails. Such a backlog may drain only for lack of load.
+   * Until then, the harness adds no customer to a full backlog. A failure ends that, since less load could hide it.
    */
   #drainsUntil = 0;
   #pace = { rate: 1, concurrency: undefined as number | undefined };

@@ -243,11 +243,11 @@ export class CustomerLoad implements Load {
     return this.#addToPlan(context, (setting) => this.#compensations.entriesAfterStorm(step, customers, setting));
   }
 
-  planJobs(context: AttemptContext): readonly PlannedTrial[] {
+  planJobs(context: AttemptContext, withDoubted: boolean): readonly PlannedTrial[] {
     const { config, isReplay } = this.#run;
     if (isReplay || !(config.isAll || config.nemeses.some(({ name }) => name === jobError.name))) return [];
     const isNew = ({ name }: Entry): boolean => !this.planned.entries.some((one) => one.name === name);
-    return this.#addToPlan(context, (setting) => stepsOfJobs(setting).filter(isNew));
+    return this.#addToPlan(context, (setting) => stepsOfJobs(setting, withDoubted).filter(isNew));
   }
 
   get namedTrials(): readonly string[] {

@@ -40,7 +40,7 @@ export interface Load extends UnderLoad {
   /** The further trials that this one has shown to be possible. */
   planAfter(path: FailurePath, context: AttemptContext): readonly PlannedTrial[];
   /** Those of the periodic jobs that it has not planned yet. */
-  planJobs?(context: AttemptContext): readonly PlannedTrial[];
+  planJobs?(context: AttemptContext, withDoubted: boolean): readonly PlannedTrial[];
   /** The trials and nemeses that the user has asked for by name. */
   readonly namedTrials?: readonly string[];
   /** The further trials that a storm has shown to be possible. */

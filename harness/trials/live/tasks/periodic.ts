@@ -31,12 +31,12 @@ const signaturesOfCustomers = ({ instance, journeys }: AttemptContext): Readonly
   );
 
 /** Of those that this copy has shown so far. */
-export function jobTrialsOf(context: AttemptContext): readonly PlannedTrial[] {
+export function jobTrialsOf(context: AttemptContext, withDoubted = false): readonly PlannedTrial[] {
   const { instance, journeys } = context;
   const { state } = instance.system;
   const journey = journeys.find(({ race, ofDecline }) => (race ?? ofDecline) === undefined);
   const ofCustomers = signaturesOfCustomers(context);
-  const trials = instance.periods.jobs.flatMap(({ record, ...job }) => {
+  const trials = instance.periods.jobs(withDoubted).flatMap(({ record, ...job }) => {
     const [from, to, request] = [instance.roleOf(record.from), instance.roleOf(record.to), requestName(record)];
     const isOfService = instance.nodesOf(from) > 0 && !state.stores.includes(from);
     if (!journey || !isOfService || ofCustomers.has(job.signature) || onlyFramesTransaction(request)) return [];
@@ -45,9 +45,13 @@ export function jobTrialsOf(context: AttemptContext): readonly PlannedTrial[] {
   return [...new Map(trials.map((trial) => [trial.name, trial])).values()];
 }
 
+/** Such a run may end before a further round settles a period in doubt, so it takes that for a job's. */
+const mayNotWait = ({ change, only, budgetMs }: Pick<Lane['options'], 'change' | 'only' | 'budgetMs'>): boolean =>
+  (change ?? budgetMs) !== undefined || only.length > 0;
+
 /** Shards don't see the same jobs, so the first has them all. */
 export const ownJobTrials = ({ options }: Lane, context: AttemptContext): readonly PlannedTrial[] =>
-  (options.shard?.index ?? 1) === 1 ? jobTrialsOf(context) : [];
+  (options.shard?.index ?? 1) === 1 ? jobTrialsOf(context, mayNotWait(options)) : [];
 
 /** A run that repeats one such trial is too short to have seen a slow job. */
 export async function awaitNamedJobs({ options, load, recorder }: Lane, context: AttemptContext): Promise<void> {
@@ -97,7 +101,7 @@ export class PeriodicJobs {
     if (this.#context === undefined || instances.secondNode !== undefined || isOutOfTime(lane)) return;
     const seen = ownJobTrials(lane, this.#context).filter(({ name }) => !planner.planned.has(name));
     if (seen.length === 0) return;
-    const trials = load === undefined ? seen : (load.planJobs?.(this.#context) ?? []);
+    const trials = load === undefined ? seen : (load.planJobs?.(this.#context, mayNotWait(lane.options)) ?? []);
     planner.add(entriesOf(recorder.log, 'learned')[0]?.change ? gating(trials, () => undefined) : trials);
   }
 

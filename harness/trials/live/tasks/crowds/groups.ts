@@ -55,7 +55,7 @@ export async function* screen(lane: Lane, { trials }: DueGroup): Task {
   if (context && read) recordLate(context, read.late);
   const odd = hit.filter((trial) => !asExpected.includes(trial) || read?.odd.some((one) => one === customerOf(trial)));
   const { strays, crowd } = look.observed;
-  // Nobody owns the rows of a table that is only summed. And a log is right if it fits each customer.
+  // No customer owns the rows of a table that is only summed. And a log is right if it fits each customer.
   const owned = tablesOf(look.customers.flatMap(({ changes }) => changes));
   const allFit = look.customers.every(({ finding, suspects }) => finding === undefined && suspects.length === 0);
   const uncertain = (crowd.uncertain ?? []).filter((table) => !allFit || (owned.includes(table) && !isLog(table)));
