@@ -1,4 +1,5 @@
 /** What the explorer sees of a change in a real store, and what the application sees of ageing. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { mysql } from '../harness/system/stores/mysql/index.ts';
@@ -59,6 +60,18 @@ describe.runIf(findPostgresql() !== undefined)('PostgreSQL', () => {
     expect(await effectsOf("update plans set ends = ends + '1 month', made = now()")).toEqual([
       'plans changed ends=+30d',
     ]);
+  });
+
+  it('keeps its sessions between looks, and ends them for a DROP that comes meanwhile', async () => {
+    const { run, port, read } = await openPostgres('create database acme');
+    const sessions = () => ask(port, "select pid from pg_stat_activity where datname = 'acme'");
+    await read();
+    const first = await sessions();
+    await sleep(2500);
+    await read();
+    expect([first, await sessions()]).toEqual([expect.stringMatching(/^\d+$/), first]);
+    await run('drop database acme');
+    expect(await sessions()).toBe('');
   });
 
   it('shows, ages and saves a database that is made later, and lets the application copy and drop it', async () => {

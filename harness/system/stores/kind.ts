@@ -66,8 +66,7 @@ export interface Pool {
 export interface OtherLogin {
   readonly database?: string;
   readonly asRoot?: boolean;
-  /** PostgreSQL: for how long the pool uses a connection again, and keeps an idle one. Absent: without a limit. */
-  readonly reuseMs?: number;
+  /** PostgreSQL: for how long the pool keeps an idle connection. */
   readonly idleMs?: number;
 }
 

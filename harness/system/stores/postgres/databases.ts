@@ -1,19 +1,8 @@
 /** Reads all databases of one server of PostgreSQL. Each look lists them anew, since services make and drop them. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { StorePlace } from '../kind.ts';
-import { type Query, queryOf } from '../sql.ts';
 import { type Saved, type Snapshot, type StoreReader, together } from '../state.ts';
 import { postgresReader } from './reader.ts';
-
-/**
- * DROP DATABASE and CREATE DATABASE … TEMPLATE wait 5 s for other sessions to leave, and then fail. But a new session
- * costs the server more than many looks. So the sessions of looks end when they are idle, and no look begins while such
- * a statement waits. Those for the whole server, which ask for that, end after a second in any case.
- */
-const sessions = { serverWaitsMs: 5000, idleMs: 1500, reuseMs: 1000, askMs: 100 };
-
-const isChangingQuery = `select from pg_locks
-  where classid = 'pg_database'::regclass and mode in ('AccessExclusiveLock', 'ShareLock') limit 1`;
+import { keptMs, Sessions } from './sessions.ts';
 
 /** A server may have more databases than connections. Beyond so many, a look connects and leaves at once. */
 const connectedMax = 8;
@@ -27,11 +16,12 @@ interface Database {
   readonly reader: StoreReader;
 }
 
-/** For what concerns the whole server. */
-export const serverQueryOf = (place: StorePlace): Query => queryOf(place, { reuseMs: sessions.reuseMs });
+/** Of all databases, and for locks of any kind. */
+const waiters = 'select from pg_locks where not granted limit 1';
 
-export function databasesReader(place: StorePlace): StoreReader {
-  const query = serverQueryOf(place);
+export function databasesReader(store: StorePlace): StoreReader {
+  const sessions = new Sessions(store);
+  const { place, query } = sessions;
   // By oid and name, because a database that was dropped and made again shares nothing with the old one.
   let known = new Map<string, Database>();
   // What could not be read or aged stays a doubt after its database is gone.
@@ -39,14 +29,13 @@ export function databasesReader(place: StorePlace): StoreReader {
   const unaged = new Set<string>();
 
   async function list(): Promise<readonly Database[]> {
-    const until = performance.now() + sessions.serverWaitsMs;
-    while (performance.now() < until && (await query(isChangingQuery)).length > 0) await sleep(sessions.askMs);
+    await sessions.giveWay();
     const listed = new Map<string, Database>();
     for (const { oid, datname, is_usual } of await query(databasesQuery)) {
       const name = String(datname);
       const id = `${oid} ${name}`;
       const prefix = `${place.prefix}${is_usual ? '' : `${name}.`}`;
-      const login = { database: name, idleMs: listed.size < connectedMax ? sessions.idleMs : 0 };
+      const login = { database: name, idleMs: listed.size < connectedMax ? keptMs : 0 };
       listed.set(id, known.get(id) ?? { name, reader: postgresReader({ ...place, prefix }, login) });
     }
     known = listed;
@@ -99,6 +88,7 @@ export function databasesReader(place: StorePlace): StoreReader {
       return count;
     },
     unaged: () => [...unaged],
+    hasWaiter: async () => (await query(waiters)).length > 0,
   };
 }
 

@@ -2,16 +2,12 @@ import type pg from 'pg';
 import { postgresDialect } from '../../../../proxy/sql/index.ts';
 import { firstOf, type OtherLogin, poolSize, type StoreKind } from '../kind.ts';
 import { mayRemoveRows } from '../sql.ts';
-import { databasesReader, serverQueryOf } from './databases.ts';
-import { describeServer } from './server.ts';
+import { databasesReader } from './databases.ts';
+import { describeServer, serverQueryOf } from './server.ts';
 
-/** Of all databases, and for locks of any kind. */
-const waiters = 'select from pg_locks where not granted limit 1';
-
-function lifetimeOf({ reuseMs, idleMs = reuseMs }: OtherLogin): pg.PoolConfig {
+function lifetimeOf({ idleMs }: OtherLogin): pg.PoolConfig {
   if (idleMs === undefined) return {};
-  // Old versions of pg know only the idle timeout.
-  return idleMs === 0 ? { maxUses: 1 } : { maxLifetimeSeconds: (reuseMs ?? 0) / 1000, idleTimeoutMillis: idleMs };
+  return idleMs === 0 ? { maxUses: 1 } : { idleTimeoutMillis: idleMs };
 }
 
 export const postgres: StoreKind = {
@@ -39,8 +35,5 @@ export const postgres: StoreKind = {
   describeServer,
   serverOf: async (place) =>
     JSON.stringify(await serverQueryOf(place)('select extract(epoch from pg_postmaster_start_time())::text')),
-  openReader: (place) => ({
-    ...databasesReader(place),
-    hasWaiter: async () => (await serverQueryOf(place)(waiters)).length > 0,
-  }),
+  openReader: databasesReader,
 };
