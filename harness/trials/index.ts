@@ -12,7 +12,6 @@ export {
   estimateIn,
   explorationOf,
   type Fact,
-  firstLateLane,
   type Log,
   lanesIn,
   type Proof,

@@ -5,18 +5,22 @@ import { Halt } from '../../learn/index.ts';
 import { entriesOf } from '../verdict/index.ts';
 import { plainShop } from './test-support/blueprints.ts';
 import { exploreSimulated, lostCharge, madeIn, type Simulation } from './test-support/index.ts';
-import { simulatedLoad } from './test-support/load.ts';
+import { sharedLessons, simulatedLoad } from './test-support/load.ts';
 
 const kill = 'order: kill';
 
-/** The second copy is that of the control. */
-async function run(control: NonNullable<Simulation['system']> = (system) => system) {
+function loadWithSecondNode() {
   const usual = simulatedLoad({ groupSize: 1, seed: 1 });
   const plan: typeof usual.plan = (...given) =>
     usual.plan(...given).map((trial) => (trial.name === lostCharge ? { ...trial, secondNode: 'worker' } : trial));
+  return { ...usual, plan };
+}
+
+/** The second copy is that of the control. */
+async function run(control: NonNullable<Simulation['system']> = (system) => system) {
   let copies = 0;
   const found = await exploreSimulated(plainShop, {
-    load: { ...usual, plan },
+    load: loadWithSecondNode(),
     only: [lostCharge, kill],
     system: (system, progress) => (++copies === 2 ? control(system, progress) : system),
   });
@@ -29,6 +33,18 @@ describe('a trial that needs a second node', () => {
     const tried = entriesOf(log, 'tried').map(({ trial }) => trial);
     expect([verdict, copies, tried.indexOf(lostCharge)]).toEqual(['valid', 3, tried.length - 1]);
     expect(tried.length).toBeGreaterThan(1);
+  });
+
+  it.each([
+    [300, 2],
+    [25_000, 1],
+  ])('is followed in a late lane by a plain copy only if that pays: starts of %i ms', async (startMs, made) => {
+    const shop = { ...plainShop, startMs, horizonMs: 10_000 };
+    const both = { lessons: sharedLessons(), only: [lostCharge, 'lost-request api>db INSERT orders'] };
+    const first = await exploreSimulated(shop, { ...both, load: loadWithSecondNode() });
+    const late = await exploreSimulated(shop, { ...both, load: loadWithSecondNode(), lane: { index: 5, of: 5 } });
+    expect([madeIn(first).length, madeIn(late).length]).toEqual([2, made]);
+    expect(madeIn(late)).toContain(lostCharge);
   });
 
   it("doesn't apply if two nodes leave other effects than one, and that harms no verdict", async () => {

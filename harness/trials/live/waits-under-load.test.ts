@@ -8,18 +8,10 @@ import { checksOf } from '../verdict/log.ts';
 import type { Rehearsal } from './tasks/index.ts';
 import { horizonMs, plainShop } from './test-support/blueprints.ts';
 import { type Explored, exploreSimulated, madeIn, type Simulation } from './test-support/index.ts';
-import { simulatedLoad } from './test-support/load.ts';
+import { sharedLessons, simulatedLoad } from './test-support/load.ts';
 
 const sorted = (names: readonly unknown[]) => names.map(String).sort();
 const alone = () => simulatedLoad({ groupSize: 1, seed: 1 });
-
-function sharedLessons(): NonNullable<Simulation['lessons']> {
-  const posted: { lessons?: Buffer } = {};
-  return {
-    find: async () => posted.lessons && deserialize(posted.lessons),
-    keep: (lessons, singles) => void Object.assign(posted, { lessons: serialize({ lessons, singles }) }),
-  };
-}
 
 describe('the confirmation of a double', () => {
   const shop = { ...plainShop, effect: 'invoice', mistake: 'fresh key' } as const;

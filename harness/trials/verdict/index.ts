@@ -40,7 +40,7 @@ export {
 } from './log.ts';
 export { withDumpedSites } from './logged-sites.ts';
 export { type Due, type DueTry, next } from './next.ts';
-export { examplesIn, firstLateLane } from './order.ts';
+export { examplesIn, isTooLateForCopy, type Place } from './order.ts';
 export { type Recheck, recheckedIn, widening } from './recheck.ts';
 export { canRejudge, rejudge } from './rejudge.ts';
 export { stillHeldIn } from './resume.ts';

@@ -5,7 +5,7 @@ import { inTurn, type Place } from './order.ts';
 import { trialsIn } from './trials.ts';
 
 const planned = (failure: string, request: string, sort: Planned['sort'] & string, expectedMs: number): Planned => ({
-  trial: trialOf(failure, request, { status: 'skipped', tries: 0 }),
+  trial: trialOf(failure, request, { status: 'skipped', tries: 0, isPlanned: true }),
   ...{ sort, expectedMs },
 });
 const trials = [
@@ -55,6 +55,18 @@ it('leaves the pauses with a second node to the end, except in a late lane', () 
     [2, 1, 0],
     [2, 0, 1],
   ]);
+});
+
+it('makes what it has claimed before it changes its copy', () => {
+  const twin = { ...planned('pause-leader', 'a', 'pause', 50_000), secondNode: 'worker' };
+  const own = planned('pause-leader', 'b', 'pause', 5000);
+  const fresh: Log = [...log.slice(0, 1), { is: 'planned', atMs: 0, trials: [twin, own] }];
+  const [first] = inTurn(fresh, trialsIn(fresh), {
+    lane: 5,
+    hasCompany: true,
+    isOwn: (name) => name === own.trial.name,
+  });
+  expect(first?.trial.name).toBe(own.trial.name);
 });
 
 it.each([

@@ -3,6 +3,7 @@ import { sortedByRanks } from '../../../core/util/sorted-by-ranks.ts';
 import { promptJobMs } from '../../plan/index.ts';
 import { sum } from './budget.ts';
 import { inDoubtIn, likelyOutagesIn } from './crowds.ts';
+import { estimateIn } from './estimate.ts';
 import { entriesOf, horizonMsIn, type Log, type Sort } from './log.ts';
 import { type TrialState, trialsIn } from './trials.ts';
 
@@ -16,6 +17,8 @@ export interface Place {
   readonly pace?: { readonly lanes: number; readonly startMs: number };
   /** Another lane has begun this storm. The first lane makes it too, unless it has passed there by then. */
   isScreened?(trial: string): boolean;
+  /** This lane has claimed it together with an earlier trial, so no other makes it. */
+  isOwn?(trial: string): boolean;
 }
 
 /** The first lane begins with the likeliest trial of each, so its report has an example of every kind of fault. */
@@ -42,7 +45,7 @@ const firstRoundOf = (trials: readonly TrialState[], { hasCompany }: Place): rea
 /**
  * The lanes before it begin the losses, kills and pauses. A lane keeps all that follows from those, so they go first.
  */
-export const firstLateLane = 5;
+const firstLateLane = 5;
 
 /** Without its storms, and in one lane. */
 const shortPlanMs = 120_000;
@@ -75,17 +78,27 @@ function preferenceOf(log: Log, trials: readonly TrialState[], { lane, hasCompan
   return ['storm', ...(orders[(lane - 2 - withStorms.length) % orders.length] ?? [])];
 }
 
+/** With quick starts, another copy costs little at any time. */
+const hasSlowStarts = (log: Log, { lane, pace }: Place): boolean =>
+  lane > 1 && pace !== undefined && 2 * pace.startMs >= horizonMsIn(log);
+
 /** The trials with a second node stay in one lane. Would they outlast all other work, unless they begin now? */
-function isTimeForSecondNode(log: Log, trials: readonly TrialState[], { lane, pace }: Place): boolean {
-  // Quick starts make them short enough for the end.
-  if (lane === 1 || pace === undefined || 2 * pace.startMs < horizonMsIn(log)) return false;
-  const left = trials.filter(({ nextTry }) => nextTry !== undefined);
-  if (left.every(({ secondNode }) => secondNode === undefined)) return false;
-  if (trials.some(({ secondNode, tries }) => secondNode !== undefined && tries.length > 0)) return true;
-  const msOf = (hasSecond: boolean): number =>
-    sum(left.flatMap(({ secondNode, expectedMs = 0 }) => ((secondNode !== undefined) === hasSecond ? expectedMs : [])));
-  // The control has a copy of its own.
-  return msOf(true) + horizonMsIn(log) + 2 * pace.startMs > msOf(false) / Math.max(1, pace.lanes - 1);
+function isTimeForSecondNode(log: Log, trials: readonly TrialState[], place: Place): boolean {
+  const ofSecondNode = trials.filter(({ secondNode }) => secondNode !== undefined);
+  if (!hasSlowStarts(log, place) || ofSecondNode.every(({ nextTry }) => nextTry === undefined)) return false;
+  return ofSecondNode.some(({ tries }) => tries.length > 0) || isTooLateForCopy(log, place, trials);
+}
+
+/** Would the other lanes be through before this further one had changed its copy, and made what needs a second node? */
+export function isTooLateForCopy(log: Log, place: Place, trials = trialsIn(log)): boolean {
+  const { pace } = place;
+  if (pace === undefined || !hasSlowStarts(log, place)) return false;
+  const ownMs = sum(
+    trials.flatMap(({ nextTry, secondNode, expectedMs = 0 }) => (nextTry && secondNode ? expectedMs : [])),
+  );
+  const { leftMs, stormsMs } = estimateIn(log);
+  // The control has a copy of its own, and a start on busy cores takes twice as long.
+  return ownMs + horizonMsIn(log) + 2 * pace.startMs > (leftMs - stormsMs - ownMs) / Math.max(1, pace.lanes - 1);
 }
 
 export function inTurn(lane: Log, trials: readonly TrialState[], place: Place): readonly TrialState[] {
@@ -117,13 +130,13 @@ export function inTurn(lane: Log, trials: readonly TrialState[], place: Place): 
    * Each change of the copy costs a horizon and a start, so the trials with a second node come last. But all other
    * lanes would then wait for the one that has them, so a late lane takes them right after its storms. Any
    * further lane does so near the end, once it has made the second faults that only it knows of. What a group
-   * has left over stays in its lane too, and would need yet another copy afterwards.
+   * has left over, or a claim has covered, stays in its lane too, and would need yet another copy afterwards.
    */
   const isNearEnd = isTimeForSecondNode(lane, trials, place);
   const screened = new Set(entriesOf(lane, 'crowded').flatMap((crowd) => crowd.trials));
   const placeOfCopy = ({ secondNode, sort, trial }: TrialState): number => {
     if (secondNode !== undefined) return trials.findIndex((one) => one.secondNode === secondNode);
-    if (screened.has(trial.name)) return -1;
+    if (screened.has(trial.name) || place.isOwn?.(trial.name)) return -1;
     if (isNearEnd && sort !== 'storm' && trial.failures.length < 2) return trials.length;
     return place.lane >= firstLateLane && sort !== 'storm' ? trials.length : -1;
   };

@@ -5,7 +5,7 @@
 import { readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { deserialize, serialize } from 'node:v8';
-import { awaitFile, firstLateLane, postFile, type Rehearsal } from '../../../trials/index.ts';
+import { awaitFile, postFile, type Rehearsal } from '../../../trials/index.ts';
 
 export interface StormLanes {
   readonly rate: number;
@@ -35,9 +35,13 @@ const coresOfLoad = 2;
 const lightFrom = 1.5;
 /**
  * A customer who mostly waits has a low comfortable rate, but costs little. From this capacity on, each core can carry
- * the storms of a lane, if there are enough to pay for its usual load.
+ * the storms of a lane, if there are enough to pay for its usual load. It is low because other lanes may have started
+ * during the rehearsal.
  */
-const cheap = { capacityLeast: 2, stormsOfLane: 3 };
+const cheap = { capacityLeast: 1, stormsOfLane: 3 };
+
+/** A later lane may never start, since this one fills two cores. */
+const afterLossesAndKills = 4;
 
 export function stormLanesFor(setting: Setting): StormLanes {
   const { rate, comfortableRate, capacity, cores, storms, hasOtherTrials } = setting;
@@ -51,7 +55,7 @@ export function stormLanesFor(setting: Setting): StormLanes {
   const early = all.slice(0, count);
   const isCheap = capacity >= Math.max(cheap.capacityLeast, 2 * rate);
   const wanted = isCheap ? Math.min(cores, Math.floor(storms / cheap.stormsOfLane)) : 0;
-  const from = Math.max((early.at(-1) ?? 0) + 1, hasOtherTrials ? firstLateLane : 0);
+  const from = Math.max((early.at(-1) ?? 0) + 1, hasOtherTrials ? afterLossesAndKills : 0);
   return { rate, lanes: [...early, ...Array.from({ length: wanted - count }, (_, at) => from + at)] };
 }
 

@@ -80,18 +80,21 @@ async function doWhatIsDue(lane: Lane): Promise<void> {
     // Also once the others have ended, since a change of the order would cost a horizon.
     lanes = Math.max(lanes, options.others?.count ?? 1);
     await jobs.look();
+    const place = {
+      lane: options.lane?.index ?? 1,
+      hasCompany: lanes > 1,
+      hasThird: lanes > 2,
+      pace: { lanes: Math.max(lanes, options.lane?.of ?? 1), startMs: lane.startMs },
+      isScreened: (trial: string) => options.isTaken?.(trial) === true,
+      isOwn: (trial: string) => tries.isOwn(trial),
+    };
     if (lane.load !== undefined) tries.leaveOutTaken();
+    tries.leaveRestToOthers(place);
     const due = next(recorder.log, {
       ...policy,
       jobDueInMs: jobs.dueInMs,
       isInvalidElsewhere: options.others?.haveFound === true,
-      place: {
-        lane: options.lane?.index ?? 1,
-        hasCompany: lanes > 1,
-        hasThird: lanes > 2,
-        pace: { lanes: Math.max(lanes, options.lane?.of ?? 1), startMs: lane.startMs },
-        isScreened: (trial) => options.isTaken?.(trial) === true,
-      },
+      place,
     });
     if (await runTask(lane, jobs.before(due))) continue;
     if (due === undefined) return;

@@ -56,6 +56,8 @@ export interface Lane {
   startMs: number;
   /** Under load, once it has rehearsed. */
   rehearsed?: Rehearsal;
+  /** Under load: those that every lane with the same lessons plans. */
+  commonTrials?: readonly string[];
   /** The experiments of `noise-controls.ts` that have been made. */
   readonly experiments: Set<string>;
   readonly unserved: Unserved;

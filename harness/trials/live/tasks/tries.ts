@@ -3,7 +3,16 @@ import { breaksPromise, wouldBeInvalid } from '../../../../core/evidence/explora
 import { counted } from '../../../../core/util/counted.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import { type NodeCount, Pairs, type PlannedTrial } from '../../../plan/index.ts';
-import { type DueGroup, type DueTry, entriesOf, examplesIn, type Fact, waitingIn } from '../../verdict/index.ts';
+import {
+  type DueGroup,
+  type DueTry,
+  entriesOf,
+  examplesIn,
+  type Fact,
+  isTooLateForCopy,
+  type Place,
+  waitingIn,
+} from '../../verdict/index.ts';
 import {
   apartForNoReason,
   DataLost,
@@ -52,6 +61,8 @@ export class Tries {
   readonly #nodesOf: NodeCount;
   /** The first lane makes these even if another has, so that its report can show each kind of fault. */
   readonly #examples: ReadonlySet<string>;
+  /** What it has claimed may cover trials that are still to come, which no other lane makes. */
+  readonly #claimed = new Set<string>();
   readonly #pairs = new Pairs();
   /** By trial: why a try has lacked its request. In the next one, that may come late, for the earlier customer. */
   readonly #rare = new Map<string, string>();
@@ -72,8 +83,26 @@ export class Tries {
     if (options.isTaken !== undefined) this.#leaveOut(waitingIn(recorder.log), (what) => options.isTaken?.(what));
   }
 
+  isOwn(trial: string): boolean {
+    const planned = this.#lane.planner.planned.get(trial);
+    return planned !== undefined && this.#claimed.has(claimOf(planned));
+  }
+
+  /** Near the end, a lane with a second node doesn't start a plain copy for trials that the first lane has too. */
+  leaveRestToOthers(place: Place): void {
+    const { instances, recorder, planner, commonTrials = [] } = this.#lane;
+    if (instances.secondNode === undefined || !instances.hasRecalled) return;
+    const waiting = waitingIn(recorder.log);
+    if (waiting.some((name) => planner.planned.get(name)?.secondNode) || !isTooLateForCopy(recorder.log, place)) return;
+    const common = waiting.filter((name) => commonTrials.includes(name));
+    this.#leaveOut(common, (what) => !this.#claimed.has(what));
+  }
+
   #claimsAll(trials: readonly string[]): boolean {
-    return !this.#leaveOut(trials, (what) => this.#lane.options.claim?.(what) === false);
+    return !this.#leaveOut(trials, (what) => {
+      this.#claimed.add(what);
+      return this.#lane.options.claim?.(what) === false;
+    });
   }
 
   /** Returns whether any was another lane's. */

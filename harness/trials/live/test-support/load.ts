@@ -1,7 +1,9 @@
 /** What `harness test --nemesis all` gives the scheduler, for a simulated shop: losses, a storm, and kills. */
+import { deserialize, serialize } from 'node:v8';
 import { isPlannedUnderLoad, type PlannedTrial, trialsAt } from '../../../plan/index.ts';
 import { createRandom } from '../../../workloads/index.ts';
 import type { Crowd } from '../attempt/index.ts';
+import type { LessonStore } from '../record/index.ts';
 import { type Load, unplaced } from '../tasks/index.ts';
 
 export interface SimulatedLoad {
@@ -73,5 +75,14 @@ export function simulatedLoad({ groupSize, seed, stormAt }: SimulatedLoad): Load
       await Promise.all([comeFor(crowd, 2 * stormMs), clock.sleep(stormMs).then(heal)]);
       return isTwin ? [] : [storm];
     },
+  };
+}
+
+/** The second run that gets it takes over what the first has learned, as a further lane does. */
+export function sharedLessons(): LessonStore {
+  const posted: { lessons?: Buffer } = {};
+  return {
+    find: async () => posted.lessons && deserialize(posted.lessons),
+    keep: (lessons, singles) => void Object.assign(posted, { lessons: serialize({ lessons, singles }) }),
   };
 }

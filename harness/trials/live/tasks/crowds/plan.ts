@@ -37,6 +37,8 @@ export function planLoad(lane: Lane, load: Load, context: AttemptContext, rehear
   };
   if (load.stormLanes) recorder.add({ is: 'storm lanes', lanes: load.stormLanes });
   const trials = load.plan(context, rehearsed);
+  // Each copy may have seen other periodic jobs.
+  lane.commonTrials = trials.flatMap(({ name, job }) => (job ? [] : name));
   // A load can aim at an unsteady write only by its customer's id.
   const isUntried = ({ planned: [first], ...trial }: PlannedTrial): boolean =>
     first !== undefined &&
