@@ -1,4 +1,4 @@
-/** The usual fixes, each in a line. docs/guides/fixes.md shows each before and after, under its key as the anchor. */
+/** The usual fixes, each in a line. docs/guides/fixes.md explains each, under its key as the anchor. */
 export const fixes = {
   'idempotency-key': 'an idempotency key that stays the same in every try, and that the receiver enforces',
   outbox: 'an outbox, so that the work is stored with its cause and retried until it is done',
@@ -13,6 +13,7 @@ export const fixes = {
   'step-down': 'renew a lease only if its owner is still this node, and stop leading at the first refusal',
   'enforced-key':
     'the key was the same in each try, so let the receiver store it under a unique index, in the transaction of its work',
+  'retry-budget': 'retry in one layer only, with exponential back-off, jitter and a retry budget',
   expiry: 'an expiry for what is cached, so that reads come back to what is stored',
   'error-handling': 'handle the error: replace the broken connection, and fail or retry the work that was under way',
 } as const;

@@ -222,7 +222,7 @@ describe('an exploration in the terminal', () => {
   it('has one doubt about a run that was stopped', () => {
     const left = trialOf('late', 'POST /mails', { status: 'skipped', why: endedEarly });
     const text = terminal(explored('unknown', explorationOf([left], { doubts: ['it was stopped'] })));
-    expect(text.match(/^ +\? (?!UNKNOWN).*/gm)).toEqual(['  ? it was stopped']);
+    expect(text.match(/.*(?:stopped|trial was skipped).*/g)).toEqual(['    No trial was run: it was stopped']);
   });
 
   it('fits 100 seams and 16 failures into 80 lines, and with --verbose into 100 columns', () => {

@@ -63,7 +63,7 @@ function paragraphsOf(view: ExplorationView, style: TextStyle, layout: Layout): 
     ...tableParagraphs(view, style, layout.hasGrid),
     layout.hasGrid ? [] : [quiet('The HTML report and --verbose have the table of seams.')],
     [
-      ...questionLines(view, style),
+      ...questionLines(withoutHeadline(view), style),
       ...view.notices.flatMap((text) => note('Note: ', text)),
       ...(isWhole ? [] : view.learned.notCompared).flatMap((text) => note('Not compared: ', text)),
     ],
@@ -71,6 +71,13 @@ function paragraphsOf(view: ExplorationView, style: TextStyle, layout: Layout): 
     ...shown.map((finding, at) => (isTold(at) ? toldLines(finding, view, style) : findingTitleLines(finding, style))),
     more === 0 ? [] : [quiet(`And ${plural(more, 'more finding')} in the report.`)],
   ];
+}
+
+/** The verdict's reason stands below the verdict. Only a question is repeated, above the lines that answer it. */
+function withoutHeadline(view: ExplorationView): ExplorationView {
+  const { doubts, headline, answers, rechecked } = view;
+  if (answers !== undefined || rechecked.length > 0) return view;
+  return { ...view, doubts: doubts.filter((text) => !headline.endsWith(text)) };
 }
 
 const questionLines = ({ doubts, answers }: ExplorationView, style: TextStyle): readonly string[] => [

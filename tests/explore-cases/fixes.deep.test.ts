@@ -8,9 +8,9 @@ import { codeOf, deploy } from './support/fixes.ts';
 import { patient, projectOf } from './support/project.ts';
 import { expectVerdict } from './support/verdicts.ts';
 
-/** Those that show the bug. The project has no broker, and the last three fixes of the page have no code. */
+/** Those that show the bug. The project has no broker, and the last four fixes of the page have no code. */
 const trials: Record<
-  Exclude<FixName, 'late-acknowledgement' | 'enforced-key' | 'compensation' | 'step-down'>,
+  Exclude<FixName, 'late-acknowledgement' | 'enforced-key' | 'compensation' | 'step-down' | 'retry-budget'>,
   string
 > = {
   'idempotency-key': 'lost-response api>pay.example',

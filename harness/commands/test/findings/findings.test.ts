@@ -235,6 +235,12 @@ it.each([storm(16, 1), storm(1, 1, { hasRecovered: false, served: phases(4, 0, 0
   },
 );
 
+it('advises a retry budget only where retries are to blame', async () => {
+  const loads = [storm(16, 1), storm(1, 1, { hasRecovered: false, served: phases(4, 0, 0) })];
+  const all = await Promise.all(loads.map(judgedAtOnce));
+  expect(all.map(({ violations }) => violations.map(({ fix }) => fix))).toEqual([['retry-budget'], [undefined]]);
+});
+
 it('sees the doubt that the violation of a storm hides', async () => {
   const all = await Promise.all([storm(16, 1), storm(16, 1, { hasRecovered: false })].map(judgedAtOnce));
   expect(all.map(({ hasDoubts }) => hasDoubts)).toEqual([false, true]);

@@ -18,6 +18,7 @@ export interface Violation extends Required<Pick<Ending, 'id' | 'checker' | 'sum
   /** The name of its fault or trial. */
   readonly cause: string;
   readonly multiplied?: NonNullable<Ending['multiplied']>;
+  readonly fix?: NonNullable<Ending['fix']>;
 }
 
 /** A line of a log has no time, so no fault can be blamed for it. */
@@ -78,9 +79,9 @@ export async function judgeStorm(
 
 /** Those of a run that is judged again. The accept file has no say in them. */
 export const storedViolationsIn = ({ endings, trials }: Exploration): readonly Violation[] =>
-  endings.flatMap(({ id, checker, summary, command, test, trial, multiplied }) => {
+  endings.flatMap(({ id, checker, summary, command, test, trial, multiplied, fix }) => {
     const causes = [trial, ...trials.flatMap((one) => (one.endings.includes(id) ? one.name : []))];
-    const common = { id, summary, command, test, ...defined({ multiplied }) };
+    const common = { id, summary, command, test, ...defined({ multiplied, fix }) };
     return checker === undefined ? [] : causes.map((cause) => ({ ...common, checker, cause }));
   });
 
@@ -97,7 +98,8 @@ async function stormsIn(evidence: RunEvidence, found: readonly Data[]): Promise<
     const link = linkLoad.links.find((one) => one.from === from && one.to === to);
     const common = {
       ...{ id: idOfStorm({ clause, from, to, callee }), checker: storms.name, cause, command, test },
-      ...defined({ multiplied: clause === 'no-recovery' ? undefined : facts && link && multipliedOn(link, facts) }),
+      ...(clause !== 'no-recovery' &&
+        defined({ fix: 'retry-budget' as const, multiplied: facts && link && multipliedOn(link, facts) })),
     };
     if (clause === 'amplified') return { ...common, summary: `retries amplify the load on ${from} → ${to}` };
     const harm = clause === 'metastable' ? 'retries keep the system down' : "the system doesn't recover";
