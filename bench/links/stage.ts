@@ -8,7 +8,7 @@ import { createInterface } from 'node:readline';
 import { freePorts } from '../../core/util/ports.ts';
 import { becomes } from '../../drivers/process-group.ts';
 
-const toxiproxyVersion = '2.11.0';
+const toxiproxyVersion = '2.13.0';
 const builtProxy = path.join(import.meta.dirname, '../../dist/bench/links/proxy.js');
 
 /** One way from the load to the server. */

@@ -164,7 +164,7 @@ export const settings = {
     ...duration,
     description:
       'How long the load runs: 300 (seconds), 300s, 5m or 1500ms. A plan of faults takes as long as it needs',
-    defaultText: '60',
+    defaultText: '60; with a plan of faults, no load beyond it',
   },
   rate: {
     group: 'Load',
