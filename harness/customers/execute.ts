@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { lowerPriority } from '../../drivers/index.ts';
 import { logMebibytesMax, Output } from './output.ts';
-import { areManyLate, LatePoller } from './polls.ts';
+import { LatePoller } from './polls.ts';
 
 export interface Execution {
   /** The file that gets its output when it has ended. */
@@ -81,8 +81,7 @@ export function execute(
     const ms = (elapsedMs?.() ?? now - beganAt) - inVainMs;
     if (ms >= limitMs && isSpared?.(ms) === true) limitMs = 1000 * (Math.floor(ms / 1000) + 1);
     isOverdue = ms >= limitMs;
-    const isLate = ms >= lateFromMs;
-    if ((isInVain || isLate || areManyLate()) && isSpared?.(ms) === true) poller?.slowDown(now, { isLate, isInVain });
+    if ((isInVain || ms >= lateFromMs) && isSpared?.(ms) === true) poller?.slowDown(now, isInVain);
     else poller?.end();
     if (isOverdue || output.isTooLong || now - (askedAt ?? now) > graceMs) kill();
     else if (askedAt === undefined && mayBeEnded?.() === true) {

@@ -31,7 +31,7 @@ describe.runIf(existsSync(`/proc/self/task/${process.pid}/children`))('late cust
 
   it('sleep longer even alone while they poll in vain', async () => {
     const { poller, isStopped } = await waitingIn('sleep 60');
-    poller.slowDown(0, { isInVain: true });
+    poller.slowDown(0, true);
     await expect.poll(isStopped).toBe(true);
   });
 });

@@ -16,8 +16,6 @@ const fewMax = 6;
 
 const late = new Set<LatePoller>();
 
-export const areManyLate = (): boolean => late.size > fewMax;
-
 /** Empty if the process has ended, or this is no Linux. */
 function ofProcess(pid: string, file: string): string {
   try {
@@ -51,18 +49,14 @@ export class LatePoller {
     this.#pid = pid;
   }
 
-  /**
-   * Call it several times a second while the customer polls. One who isn't late yet is slowed down only while many
-   * others are. `isInVain`: no poll can bring news.
-   */
-  slowDown(nowMs: number, { isLate = true, isInVain = false } = {}): void {
-    if (isLate || isInVain) late.add(this);
-    else late.delete(this);
+  /** Call it several times a second, from when the customer is late. `isInVain`: no poll can bring news. */
+  slowDown(nowMs: number, isInVain = false): void {
+    late.add(this);
     if (this.#stopped !== undefined) {
       if (nowMs >= this.#stopped.untilMs) this.#wake();
       return;
     }
-    const pid = isInVain || areManyLate() ? sleepOf(String(this.#pid)) : undefined;
+    const pid = isInVain || late.size > fewMax ? sleepOf(String(this.#pid)) : undefined;
     if (pid === undefined || pid === this.#last) return;
     this.#last = pid;
     const pauseMs = isInVain ? inVainPauseMs : Math.min(pauseMsMax, (1000 * late.size) / pollsPerSecond);

@@ -9,12 +9,6 @@ import { fileURLToPath } from 'node:url';
 import { entranceFor } from '../../../drivers/networks/enter.ts';
 import { type LaneMessage, laneMessageIn } from '../../trials/index.ts';
 
-/**
- * Each request wakes several processes. If those don't interrupt the one that is running, full cores get a tenth more
- * done. The first lane stays as it is, since its latencies are in the report.
- */
-const asBatch = 'chrt --batch --pid 0 $$ 2>/dev/null';
-
 export class LaneProcess {
   readonly closed: Promise<void>;
   /** Resolves once its namespaces are made. */
@@ -28,7 +22,7 @@ export class LaneProcess {
   /** A shell that waits to become the lane. `isApart`: in namespaces of its own. */
   constructor(environment: NodeJS.ProcessEnv, isApart: boolean) {
     const main = fileURLToPath(new URL('../main.js', import.meta.url));
-    const script = `${asBatch}; echo; read -r run && exec "$0" "$1" test --resume "$run"`;
+    const script = 'echo; read -r run && exec "$0" "$1" test --resume "$run"';
     const shell = ['sh', '-c', script, process.execPath, main];
     const entrance = isApart ? entranceFor(shell) : { argv: shell, environment: {} };
     const [program = '', ...args] = entrance.argv;
