@@ -74,6 +74,22 @@ describe.runIf(findPostgresql() !== undefined)('PostgreSQL', () => {
     expect(await sessions()).toBe('');
   });
 
+  it('ends a session that was busy when a copy of the usual database began', async () => {
+    const { port, reader, changesOf } = await openPostgres();
+    const waiting = (event: string) => ask(port, `select count(*) from pg_stat_activity where wait_event = '${event}'`);
+    await ask(port, 'create database other');
+    await ask(port, 'create table orders (id int primary key, at timestamptz)');
+    const added = await changesOf(() => ask(port, 'insert into orders values (1, now())'));
+    const locking = ask(port, 'select from orders for update; select pg_sleep(2)');
+    await expect.poll(() => waiting('PgSleep')).toBe('1');
+    // It may give up before the lock is free.
+    const ageing = reader.age(added).catch(() => 0);
+    await expect.poll(() => waiting('transactionid')).toBe('1');
+    await ask(port, 'create database copy template postgres', 'other');
+    await Promise.all([locking, ageing]);
+    expect(await ask(port, 'select id from orders', 'copy')).toBe('1');
+  });
+
   it('shows, ages and saves a database that is made later, and lets the application copy and drop it', async () => {
     const { run, port, read, reader, changesOf, effectsOf } = await openPostgres();
     const inTenant = (sql: string) => ask(port, sql, 'acme');

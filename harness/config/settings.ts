@@ -163,8 +163,8 @@ export const settings = {
     group: 'Load',
     ...duration,
     description:
-      'How long the load runs: 300 (seconds), 300s, 5m or 1500ms. A plan of faults takes as long as it needs',
-    defaultText: '60; with a plan of faults, no load beyond it',
+      'How long the load runs: 300 (seconds), 300s, 5m or 1500ms. A plan of faults takes as long as it needs, and has a soak only with this flag',
+    defaultText: '60',
   },
   rate: {
     group: 'Load',
