@@ -128,3 +128,20 @@ it('tells a charge from a refund in one table, and offers to accept neither a se
     ['payments', expect.toBeOneOf([true, undefined]), false],
   ]);
 });
+
+it.each([
+  ['$id-1', false],
+  ['$id-3', true],
+])('a refund for %s, beside the usual one for the second of two orders, is a double: %s', (order, isDouble) => {
+  const usual = {
+    first: 'orders id=$id-1 status=done',
+    second: 'orders id=$id-2 status=failed',
+    back: 'entries amount=1 kind=refund order=$id-2',
+  };
+  const looks = [{}, usual].map((state) => ({ effects: effectsOf(state), isOfOneTransaction: false }));
+  const baseline = { steps: success, states: [[], effectsOf(usual)], path: pathOf([looks, looks]) };
+  const further = `entries amount=1 kind=refund order=${order}`;
+  const effects = effectsOf({ ...usual, first: 'orders id=$id-1 status=failed', further });
+  const oracle = new Oracle(new Map([['order', baseline]]), rulingsOf(''));
+  expect(oracle.assess({ journey: 'order', steps: success, effects }).finding?.kind === 'doubled').toBe(isDouble);
+});

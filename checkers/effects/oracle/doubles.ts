@@ -31,11 +31,19 @@ export function areTwins(one: Form, other: Form): boolean {
 
 export const twinsIn = (row: Form, state: State): number => state.filter((one) => areTwins(row, one)).length;
 
+/** Two keys that both occur without faults, as those of a customer's first and second order do, name two things. */
+function isOfOtherThing(one: Form, other: Form, states: readonly State[]): boolean {
+  const isUsual = (key: string | undefined): boolean =>
+    states.some((state) => state.some(({ cells }) => cells.values().some((value) => value === key)));
+  return columnsBetween(one, other).some((column) => [one, other].every(({ cells }) => isUsual(cells.get(column))));
+}
+
 /** How often it is there, and how often a fault-free state has it at most. */
 export function timesOf(row: Form, effects: State, states: readonly State[]): readonly [now: number, usual: number] {
   const by = (count: typeof twinsIn) => [count(row, effects), maxOf(states.map((state) => count(row, state)))] as const;
   const equal = by(countOf);
-  return equal[1] > 0 ? equal : by(twinsIn);
+  const isCopy = (other: Form): boolean => areTwins(row, other) && !isOfOtherThing(row, other, states);
+  return equal[1] > 0 ? equal : by((_, state) => state.filter(isCopy).length);
 }
 
 /** `passing`: the forms of the path. One that no state has may be about to make room for its twin. */
