@@ -204,3 +204,14 @@ it('tells polls apart by their ids only if several customers have had their own'
   send(`poll ${bob}`);
   expect(owners.sightings.tellApart(seamAt(1), journey)).toBe(true);
 });
+
+it('tells a request that either node sends for its customers from one that only the leader sends', () => {
+  const { owners, send } = tracking();
+  const ofOther = { edge: { ...edge, from: 'api-2' } };
+  const comesFromAnyNode = () => owners.sightings.comesFromAnyNode(seamAt(1));
+  for (const id of [ann, bob]) send(id);
+  send('for no customer', ofOther);
+  expect(comesFromAnyNode()).toBe(false);
+  send(bob, ofOther);
+  expect(comesFromAnyNode()).toBe(true);
+});

@@ -154,7 +154,9 @@ export class Owners {
     if (owner !== '' && other === undefined)
       this.#follow(request, owner, [...ofHead, ...ofBody, ...paths.filter((one) => this.#followed.has(one))]);
     const signature = `${this.#nameOf(request.edge, request)}\n${request.shape}`;
-    if (sure.length === 0) this.sightings.data.unsure.add(signature);
+    const { unsure, senders } = this.sightings.data;
+    if (sure.length === 0) unsure.add(signature);
+    if (owner !== '') senders.set(signature, (senders.get(signature) ?? new Set()).add(request.edge.from));
     const serials = owners.length === 0 && request.protocol === 'http1' ? serialsIn(text) : [];
     if (serials.length > 0) this.#early.set(request.receivedAt, { signature, serials });
     else this.#count(request, signature, owners);

@@ -9,6 +9,8 @@ interface Sighted {
   readonly counts: Map<string, number>;
   /** By signature: how many owners such requests have had, and how often one customer has sent it at most. */
   readonly sent: Map<string, { readonly owners: Set<number>; mostOften: number }>;
+  /** By signature: the nodes that have sent such a request for a customer. */
+  readonly senders: Map<string, Set<string>>;
   /** The signatures of requests whose owner may show too late for a fault: in a body, or by a serial number. */
   readonly unsure: Set<string>;
   /** By name: requests that have had no effect. */
@@ -27,7 +29,14 @@ export class Sightings {
   readonly data: Sighted;
 
   constructor(
-    data: Sighted = { counts: new Map(), sent: new Map(), unsure: new Set(), inVain: new Set(), writers: new Map() },
+    data: Sighted = {
+      counts: new Map(),
+      sent: new Map(),
+      senders: new Map(),
+      unsure: new Set(),
+      inVain: new Set(),
+      writers: new Map(),
+    },
   ) {
     this.data = data;
   }
@@ -52,6 +61,11 @@ export class Sightings {
     const { owners = [], mostOften = 0 } = this.data.sent.get(signatureOf(seam)) ?? {};
     const wasInVain = seam.record?.effect !== 'none' && this.data.inVain.has(nameOf(seam, seam.name));
     return [...owners].join() === '1' && !wasInVain && mostOften >= twinsOf(seam, journey).length;
+  }
+
+  /** As the consumers of a queue do, and a leader doesn't. */
+  comesFromAnyNode(seam: SeenSeam): boolean {
+    return (this.data.senders.get(signatureOf(seam))?.size ?? 0) > 1;
   }
 
   /** The names of the writes, such as a refund, that this customer has caused and no customer of `usual` has. */

@@ -34,8 +34,9 @@ export function groupKeyOf(
     // A later step would have to wait for the others, and have a fault too.
     if (seam.from === clients && seam.request !== journey.seams[0]?.request) return undefined;
     const role = killedBy(first) ?? '';
-    // The node that serves the customers need not be the one that leads.
-    const where = instance.nodesOf(role) > 1 && servesStep(role, seam, journey) ? ' in a step' : '';
+    // A group kills one node. The one that serves a customer, or gets its message, need not be the one that leads.
+    const isInStep = instance.nodesOf(role) > 1 && servesStep(role, seam, journey);
+    const where = isInStep ? ' in a step' : role === seam.from && owners.comesFromAnyNode(seam) ? ' at any node' : '';
     return failure.does === 'kill' && !failure.wholeRole ? `kill ${role}${where}` : undefined;
   }
   const { point, isStaleFirst } = load?.pauseOf(name) ?? {};
