@@ -301,7 +301,7 @@ it('keeps a budget, and a further run makes only what was left', async () => {
 });
 
 it('holds no trial until several customers have been served after it, and asks them now and then', async () => {
-  const load = { ...simulatedLoad({ groupSize: 1, seed: 1 }), intervalMs: 40_000 };
+  const load = { ...simulatedLoad({ groupSize: 1, seed: 1 }), intervalMs: 70_000 };
   const { log } = await exploreSimulated(plainShop, { load });
   const at = log.findIndex((one) => one.is === 'checked' && 'isInterim' in one.check);
   const before = log.slice(0, at).findLastIndex((one) => one.is === 'checked' && one.check.is === 'as before');

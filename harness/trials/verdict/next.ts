@@ -51,7 +51,7 @@ export interface DueTry extends NextTry {
 export type Due = DueTry | DueGroup | Fact<'end of trials'> | Check | SharedWait;
 
 /** Interim checks come at most so often, and take at most this share of a lane's time. */
-const interim = { everyMs: 180_000, share: 1 / 40 };
+const interim = { everyMs: 300_000, share: 1 / 40 };
 
 /** `undefined`: the exploration is over. */
 export function next(lane: Log, policy: Policy): Due | undefined {
