@@ -97,8 +97,10 @@ export function procView(pid: number): ProcessView | undefined {
   };
 }
 
-export const isOfAnyRun = (pid: number): boolean =>
-  `\0${readIfThere(`/proc/${pid}/environ`)}`.includes(`\0${runIdVariable}=`);
+export const hasVariable = (pid: number, name: string): boolean =>
+  `\0${readIfThere(`/proc/${pid}/environ`)}`.includes(`\0${name}=`);
+
+export const isOfAnyRun = (pid: number): boolean => hasVariable(pid, runIdVariable);
 
 function isMarked(words: readonly string[], runId: string, node: string | undefined): boolean {
   return (

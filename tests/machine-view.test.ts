@@ -9,6 +9,7 @@ import { text } from 'node:stream/consumers';
 import { execa } from 'execa';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { freePorts } from '../drivers/index.ts';
+import { insideVariable } from '../drivers/networks/enter.ts';
 import { runIdVariable } from '../drivers/process-table.ts';
 import { serverFinder } from '../drivers/view/socket-table.ts';
 import { deep } from './test-support/cases.ts';
@@ -168,7 +169,8 @@ it.runIf(isPossible)(
   async () => {
     const folder = folderIn('/var/tmp');
     const serve = "net.createServer((s) => s.end('here')).listen(process.argv[1])";
-    for (const [name, env] of Object.entries({ container: {}, node: { [runIdVariable]: 'another' } })) {
+    const marks = { container: {}, lane: { [insideVariable]: '1' }, node: { [runIdVariable]: 'another' } };
+    for (const [name, env] of Object.entries(marks)) {
       const words = [
         ...(isRoot ? [] : ['--map-root-user']),
         '--net',
@@ -186,6 +188,6 @@ it.runIf(isPossible)(
       find([], isQuick)
         .flatMap(({ name }) => (name.startsWith(folder) ? path.basename(name) : []))
         .sort();
-    expect([namesOf(true), namesOf(false)]).toEqual([['container'], ['container', 'node']]);
+    expect([namesOf(true), namesOf(false)]).toEqual([['container'], ['container', 'lane', 'node']]);
   },
 );

@@ -6,7 +6,7 @@ import { spawnSync } from 'node:child_process';
 import { pathOfTools } from './tools.ts';
 
 /** Set for the harness inside. */
-const insideVariable = 'SEAMPROOF_OWN_NETWORKS';
+export const insideVariable: string = 'SEAMPROOF_OWN_NETWORKS';
 
 export function isInside(environment: Readonly<Record<string, string | undefined>>): boolean {
   return environment[insideVariable] === '1';

@@ -6,7 +6,8 @@
 import { readlinkSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { real } from '../../core/util/paths.ts';
-import { isOfAnyRun, procIds, readIfThere } from '../process-table.ts';
+import { insideVariable } from '../networks/enter.ts';
+import { hasVariable, isOfAnyRun, procIds, readIfThere } from '../process-table.ts';
 import { type Mount, parseMounts, translate } from './mount-table.ts';
 
 export interface Listed {
@@ -71,20 +72,20 @@ export function serverFinder(): FindServers {
   let networks = new Map<number, number | undefined>();
   let known = new Map<string, ServerSocket>();
   /** By the first process of a network. */
-  let ofNodes = new Map<number, boolean>();
+  let ofRuns = new Map<number, boolean>();
   return (own, isQuick = false) => {
     const pids = procIds().toSorted((a, b) => a - b);
     networks = new Map(pids.map((pid) => [pid, networks.get(pid) ?? networkOf(pid)]));
     const ofRun = own.map(networkOf);
     const groups = [...Map.groupBy(pids, (pid) => networks.get(pid))];
-    ofNodes = new Map([...ofNodes].filter(([pid]) => networks.has(pid)));
+    ofRuns = new Map([...ofRuns].filter(([pid]) => networks.has(pid)));
     const found = new Map<string, ServerSocket>();
     for (const [index, [network, members]] of groups.entries()) {
       if (network === undefined || ofRun.includes(network)) continue;
       const [first = 0] = members;
-      // A network that a run has made for a node is held by a process with the id of that run.
-      if (index > 0 && !ofNodes.has(first)) ofNodes.set(first, isOfAnyRun(first));
-      if (isQuick && ofNodes.get(first)) continue;
+      // A network that a run has made is held by a node with the id of that run, or by the harness of a lane.
+      if (index > 0 && !ofRuns.has(first)) ofRuns.set(first, isOfAnyRun(first) || hasVariable(first, insideVariable));
+      if (isQuick && ofRuns.get(first)) continue;
       let locate: Locate | undefined;
       for (const { inode, name, serves } of tableOf(network, members)) {
         if (!serves) continue;
