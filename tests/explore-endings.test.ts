@@ -8,19 +8,20 @@ import { hasOwnNetworksAnd } from './test-support/own-networks.ts';
 const target = path.join(import.meta.dirname, 'everyday/target.ts');
 
 describe.runIf(hasOwnNetworksAnd('psql'))('a service on PostgreSQL', () => {
-  it('is valid if it survives lost responses, a deadlock, a kill and a deploy', async () => {
-    const failures = ['lost-response', 'deadlock', 'kill-caller', 'deploy'];
-    const only = failures.map((name) => `order: ${name} ${name === 'deploy' ? 'worker' : 'api'}>`);
-    const { verdict, summary, trials, journeys } = await explored({ target, only });
-    const made = trials.filter(({ status }) => status === 'made').map((trial) => trial.failures[0]?.failure);
-    expect([verdict, new Set(made)], summary).toEqual(['valid', new Set(failures)]);
-    expect(journeys[0]?.effects).toEqual([
-      'lines order_id=$order',
-      'mail.example/send to=$order',
-      'orders id=$order is_mailed=true',
-      'stock changed left_over=-1',
-    ]);
-  });
+  if (deep)
+    it('is valid if it survives lost responses, a deadlock, a kill and a deploy', async () => {
+      const failures = ['lost-response', 'deadlock', 'kill-caller', 'deploy'];
+      const only = failures.map((name) => `order: ${name} ${name === 'deploy' ? 'worker' : 'api'}>`);
+      const { verdict, summary, trials, journeys } = await explored({ target, only });
+      const made = trials.filter(({ status }) => status === 'made').map((trial) => trial.failures[0]?.failure);
+      expect([verdict, new Set(made)], summary).toEqual(['valid', new Set(failures)]);
+      expect(journeys[0]?.effects).toEqual([
+        'lines order_id=$order',
+        'mail.example/send to=$order',
+        'orders id=$order is_mailed=true',
+        'stock changed left_over=-1',
+      ]);
+    });
 
   it.each([
     ['resumes-transaction', 'deadlock api>', 'lost'],

@@ -30,14 +30,15 @@ describe.runIf(hasOwnNetworksAnd('psql', 'curl'))('a pipeline without a target',
     expect(efficacy?.summary).toMatch(/Takeover proven: .* aged \(orders.leased_until\).* was applied/);
   });
 
-  it('pays once after its repair, also if the paused worker writes before its successor', async () => {
-    const directory = copyOfPayouts();
-    repairPayouts(directory);
-    const flags = '--nemesis pause-leader --only first --rate 3 --time 5 --horizon 3s';
-    const { effects, efficacy } = (await reportOf(flags, directory, 0)).checkers;
-    expect([effects?.verdict, efficacy?.verdict]).toEqual(['valid', 'valid']);
-    expect(efficacy?.summary).toMatch(/UPDATE orders, which came just before its successor's, was applied/);
-  });
+  if (deep)
+    it('pays once after its repair, also if the paused worker writes before its successor', async () => {
+      const directory = copyOfPayouts();
+      repairPayouts(directory);
+      const flags = '--nemesis pause-leader --only first --rate 3 --time 5 --horizon 3s';
+      const { effects, efficacy } = (await reportOf(flags, directory, 0)).checkers;
+      expect([effects?.verdict, efficacy?.verdict]).toEqual(['valid', 'valid']);
+      expect(efficacy?.summary).toMatch(/UPDATE orders, which came just before its successor's, was applied/);
+    });
 
   if (deep)
     it('pays twice only with the stale write first, if its check also lets the latest claim pass', async () => {

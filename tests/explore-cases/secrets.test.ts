@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { deep } from '../test-support/cases.ts';
 import { hasProgram } from '../test-support/needs.ts';
 import { hasOwnNetworksAnd } from '../test-support/own-networks.ts';
 import { type Project, patient, projectOf } from './support/project.ts';
@@ -32,10 +33,11 @@ describe.runIf(hasStores)('secrets', patient, () => {
     expect(filesWith(secrets, project)).toEqual([]);
   });
 
-  it('in the path of an outside call are not in the reports', async () => {
-    const project = await projectOf('webhook-url-in-report');
-    const report = await project.explore({ only: ['lost-response api>hooks.chat.example'] });
-    expect(trialsMade(report)).not.toEqual([]);
-    expect(filesWith(/MadeUpHookZx9Qw8Er7Ty6Ui5|MadeUpMapsKeyLk3Jh4Gf5Ds6/, project)).toEqual([]);
-  });
+  if (deep)
+    it('in the path of an outside call are not in the reports', async () => {
+      const project = await projectOf('webhook-url-in-report');
+      const report = await project.explore({ only: ['lost-response api>hooks.chat.example'] });
+      expect(trialsMade(report)).not.toEqual([]);
+      expect(filesWith(/MadeUpHookZx9Qw8Er7Ty6Ui5|MadeUpMapsKeyLk3Jh4Gf5Ds6/, project)).toEqual([]);
+    });
 });

@@ -1,6 +1,7 @@
 /** The tests of `tests/stripe`, for a shop in either language. */
 import path from 'node:path';
 import { expect, it } from 'vitest';
+import { deep } from './cases.ts';
 import { explored } from './explored.ts';
 
 const target = path.join(import.meta.dirname, '../stripe/target.ts');
@@ -8,15 +9,16 @@ const target = path.join(import.meta.dirname, '../stripe/target.ts');
 const lostPayment = 'error-after api>api.stripe.com POST /v1/payment_intents';
 
 export function testStripeShop(command: string): void {
-  it('charges twice if it retries with a fresh key', async () => {
-    const targetOption = [`API=${command}`, 'MISTAKE=fresh-key'];
-    const { verdict, summary, endings } = await explored({ target, targetOption, only: lostPayment, failFast: true });
-    expect(verdict, [summary, ...endings.map((one) => `${one.trial}: ${one.summary}`)].join('\n')).toBe('invalid');
-    expect(endings[0]).toMatchObject({
-      kind: 'doubled',
-      with: [expect.stringMatching(/^api\.stripe\.com\/charges amount=1900/)],
+  if (deep)
+    it('charges twice if it retries with a fresh key', async () => {
+      const targetOption = [`API=${command}`, 'MISTAKE=fresh-key'];
+      const { verdict, summary, endings } = await explored({ target, targetOption, only: lostPayment, failFast: true });
+      expect(verdict, [summary, ...endings.map((one) => `${one.trial}: ${one.summary}`)].join('\n')).toBe('invalid');
+      expect(endings[0]).toMatchObject({
+        kind: 'doubled',
+        with: [expect.stringMatching(/^api\.stripe\.com\/charges amount=1900/)],
+      });
     });
-  });
 
   it('pays, refunds and subscribes once with one key, in whichever order the webhooks come', async () => {
     const only = [lostPayment, 'race-webhooks'];
