@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { mayBeRight } from '../../../core/evidence/exploration.ts';
 import { Oracle } from './assess.ts';
 import { pathOf } from './path.ts';
@@ -129,19 +129,32 @@ it('tells a charge from a refund in one table, and offers to accept neither a se
   ]);
 });
 
-it.each([
-  ['$id-1', false],
-  ['$id-3', true],
-])('a refund for %s, beside the usual one for the second of two orders, is a double: %s', (order, isDouble) => {
-  const usual = {
-    first: 'orders id=$id-1 status=done',
-    second: 'orders id=$id-2 status=failed',
-    back: 'entries amount=1 kind=refund order=$id-2',
-  };
-  const looks = [{}, usual].map((state) => ({ effects: effectsOf(state), isOfOneTransaction: false }));
-  const baseline = { steps: success, states: [[], effectsOf(usual)], path: pathOf([looks, looks]) };
-  const further = `entries amount=1 kind=refund order=${order}`;
-  const effects = effectsOf({ ...usual, first: 'orders id=$id-1 status=failed', further });
-  const oracle = new Oracle(new Map([['order', baseline]]), rulingsOf(''));
-  expect(oracle.assess({ journey: 'order', steps: success, effects }).finding?.kind === 'doubled').toBe(isDouble);
+describe('a customer who numbers two orders', () => {
+  const orders = { first: 'orders id=$id-1 status=done', second: 'orders id=$id-2 status=failed' };
+  const paid = { one: 'payments amount=10 order=$id-1', two: 'payments amount=20 order=$id-2' };
+
+  function findingAfter(rows: Record<string, string>, further: readonly string[], accepted = '') {
+    const usual = { ...orders, ...rows };
+    const looks = [{}, usual].map((state) => ({ effects: effectsOf(state), isOfOneTransaction: false }));
+    const baseline = { steps: success, states: [[], effectsOf(usual)], path: pathOf([looks, looks]) };
+    const oracle = new Oracle(new Map([['order', baseline]]), rulingsOf(accepted));
+    return oracle.assess({ journey: 'order', steps: success, effects: effectsOf({ ...usual, ...further }) }).finding;
+  }
+
+  it.each([
+    ['entries amount=1 kind=refund order=$id-2', ['entries amount=1 kind=refund order=$id-1'], false],
+    ['entries amount=1 kind=refund order=$id-2', ['entries amount=1 kind=refund order=$id-3'], true],
+    ['charges amount=19 key=$id-1', ['charges amount=19 key=$id-2'], true],
+    ['refunds amount=10 order=$id-2', ['refunds amount=10 order=$id-1'], false],
+    ['refunds amount=10 order=$id-2', ['refunds amount=10 order=$id-1', 'refunds amount=10 order=$id-1'], true],
+  ])('has %s, and %j beside it is a double: %s', (row, further, isDouble) => {
+    const finding = findingAfter({ ...(row.startsWith('refunds') && paid), row }, further);
+    expect(finding?.kind === 'doubled').toBe(isDouble);
+  });
+
+  it('does not get the other order shipped under at-least-once', () => {
+    const accepted = 'at-least-once: { shipments: fine }';
+    const finding = findingAfter({ row: 'shipments order=$id-1' }, ['shipments order=$id-2'], accepted);
+    expect([finding?.kind, finding?.ruling?.is]).toEqual(['review', undefined]);
+  });
 });

@@ -6,7 +6,7 @@ import { type Effect, type Form, isNewRecord, minus, parseLine, tablesOf } from 
 import type { Rulings } from '../policy/index.ts';
 import { classify, hasRole, isMoney } from '../roles/index.ts';
 import type { Baseline } from './compare.ts';
-import { areTwins, timesOf, twinsIn } from './doubles.ts';
+import { areCopies, timesOf, twinsIn } from './doubles.ts';
 import type { JudgedEnding, Observation } from './finding.ts';
 import { isStoredAsFailed, overRefundedIn } from './money.ts';
 
@@ -58,7 +58,7 @@ export function withoutRepeats({ repeats = [], ...seen }: Observation, baseline:
   const copies = repeats.map(parseLine);
   const withoutCopy = (effects: State, copy: Form): State => {
     const [now, usual] = timesOf(copy, effects, baseline.states);
-    const last = effects.findLastIndex((one) => areTwins(copy, one));
+    const last = effects.findLastIndex((one) => areCopies(copy, one, baseline.states));
     return now > Math.max(1, usual) ? effects.toSpliced(last, 1) : effects;
   };
   const withoutFaults = [...(seen.crowd?.withoutFaults ?? []), ...tablesOf(copies).map((table) => `more ${table}`)];

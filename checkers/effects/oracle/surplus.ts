@@ -4,8 +4,9 @@ import { countOf, type Effect, isNewRecord, lineOf, minus, tablesOf } from '../m
 import { isMoney } from '../roles/index.ts';
 import { briefLineOf } from './brief.ts';
 import { compensationIn, isSecondCopy, mayBeCode } from './compensation.ts';
+import { isOfOtherThing } from './doubles.ts';
 import { type FailureFacts, type Violation, withCheck } from './facts.ts';
-import { isStoredAsFailed, refundedTwiceIn } from './money.ts';
+import { isRefund, isStoredAsFailed, refundedTwiceIn } from './money.ts';
 import { overshootsOf } from './overshoot.ts';
 import { isOnTheWayTo } from './path.ts';
 import { times, worstFirst } from './summary.ts';
@@ -39,12 +40,21 @@ export function unfinishedCopies({ told, effects, missing, extra, path }: Failur
 /**
  * No run without faults need have a refund. Its payment says how often it should be there, or the first fault alone.
  */
-export function doubledRefunds({ unfamiliar, effects, compensations = [] }: FailureFacts): readonly Violation[] {
+export function doubledRefunds({
+  unfamiliar,
+  effects,
+  states,
+  compensations = [],
+}: FailureFacts): readonly Violation[] {
   // A second fault rightly adds a second entry to a log, or a second failed attempt.
   const isRepeated = (row: Effect): boolean =>
     isMoney(row) && !isStoredAsFailed(row) && compensations.includes(lineOf(row)) && countOf(row, effects) > 1;
   const repeated = unfamiliar.filter(isRepeated).map((row) => [row, countOf(row, effects)] as const);
-  const counts = new Map([...refundedTwiceIn(effects).filter(([row]) => unfamiliar.includes(row)), ...repeated]);
+  const beyondPayments = unfamiliar.filter(isRefund).flatMap((row) => {
+    const ofItsOrder = effects.filter((other) => !isOfOtherThing(row, other, states));
+    return refundedTwiceIn(ofItsOrder).filter(([one]) => one === row);
+  });
+  const counts = new Map([...beyondPayments, ...repeated]);
   return worstFirst([...counts.keys()]).map((row) => ({
     summary: `the compensation ${briefLineOf(row)} is there ${times(counts.get(row) ?? 2)} instead of once`,
     effects: [row],

@@ -2,7 +2,7 @@
 import type { Policy } from '../../../core/evidence/exploration.ts';
 import { columnsBetween, type Effect, isAmong, isMasked, isNewRecord, pairsOf } from '../model/index.ts';
 import type { Rulings } from '../policy/index.ts';
-import { areTwins } from './doubles.ts';
+import { areCopies } from './doubles.ts';
 import { formsOn, isOnTheWayTo, type Path } from './path.ts';
 
 type Rows = Readonly<Record<'missing' | 'extra', readonly Effect[]>>;
@@ -28,7 +28,7 @@ export class Tolerance {
     });
     const isRepeat = (one: Effect): boolean =>
       isNewRecord(one) &&
-      (state.some((usual) => areTwins(one, usual)) || isOnTheWayTo(state, one, path)) &&
+      (state.some((usual) => areCopies(one, usual, [state])) || isOnTheWayTo(state, one, path)) &&
       this.#allows('at-least-once', [one.table]);
     return {
       missing: missing.filter((one) => !tolerated.includes(one)),
