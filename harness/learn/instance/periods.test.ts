@@ -54,3 +54,7 @@ it.each([
 ])('an idle %s that finds nothing has the period and the jobs %j', (name, expected) => {
   expect(periodOf({ name, purpose: 'idle', isEmpty: true }, alone)).toEqual(expected);
 });
+
+it('takes no message that is handed back at equal gaps for a job', () => {
+  expect(periodOf({ name: 'nack sagas', messages: ['sagas/1'] }, alone)).toEqual([0, 0, 0]);
+});

@@ -85,7 +85,8 @@ export class Periods {
     const isFailure = purpose === 'work' && hasFailed(record);
     if (isOfCustomer || isFailure) this.#disturbedAt = endedAt;
     if (isOfCustomer || isFailure) this.#promptedAt.set(from, endedAt);
-    if (purpose !== 'work' && purpose !== 'idle') return;
+    // A consumer may hand a failed message back at a steady pace, but only a delivery makes it do so.
+    if ((purpose !== 'work' && purpose !== 'idle') || record.messages?.length) return;
     const signature = this.#system.settler.activity.background.signatureOf(record);
     // A timer begins anew with its process.
     const lifeFrom = this.#lifeFrom(from);
