@@ -138,7 +138,8 @@ describe('a customer who numbers two orders', () => {
     const looks = [{}, usual].map((state) => ({ effects: effectsOf(state), isOfOneTransaction: false }));
     const baseline = { steps: success, states: [[], effectsOf(usual)], path: pathOf([looks, looks]) };
     const oracle = new Oracle(new Map([['order', baseline]]), rulingsOf(accepted));
-    return oracle.assess({ journey: 'order', steps: success, effects: effectsOf({ ...usual, ...further }) }).finding;
+    const effects = effectsOf({ ...usual, ...Object.fromEntries(further.entries()) });
+    return oracle.assess({ journey: 'order', steps: success, effects }).finding;
   }
 
   it.each([
