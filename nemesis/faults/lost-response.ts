@@ -135,8 +135,11 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
     request.idempotencyKey === undefined || (responses >= times && isRetried);
   const isDone = (): boolean =>
     lost.length === 0 ? turns.lost.length >= count && !wantsVariety() : lost.length >= count && lost.every(isSettled);
+  const waitOut = (): Promise<unknown> => waitFor(context, () => isDone() || undefined, windowMs, signal);
   try {
-    await waitFor(context, () => (isDone() ? true : undefined), windowMs, signal);
+    await waitOut();
+    // The caller has spent that time on what was lost in vain, as by connecting again and repeating it.
+    if (lost.length === 0 && lostInVain > 0) await waitOut();
   } finally {
     isHealed = true;
     removeRule();

@@ -38,6 +38,13 @@ describe('lost-response', () => {
     expect(dropped(world)).toHaveLength(2);
   });
 
+  it('waits longer for a caller that it has held up with losses that prove nothing', async () => {
+    const world = createWorld();
+    world.at(7000, () => void world.call(sql('COMMIT', { effect: 'none' })));
+    world.at(9000, () => void world.call(sql('COMMIT')));
+    expect(allHold(await world.inject(lostResponse, { kind: 'COMMIT', count: 1, windowMs: 8000 }))).toBe(true);
+  });
+
   it('follows a statement in a transaction to its COMMIT', async () => {
     const world = createWorld();
     world.every(100, async () => {

@@ -16,10 +16,11 @@ describe.runIf(hasOwnNetworksAnd('psql'))('a command under load', patient, () =>
       0,
       /exactly once/,
     ],
+    // Without the key. With it, the payments of the others vanish, which a race in the system could cause as well.
     [
       'is not blamed on the system if it shares a jar',
-      'on',
-      atPayments,
+      'off',
+      'lost-request:name=INSERT payments',
       'sh journey.sh jar',
       0,
       /Customers come one at a time/,
