@@ -142,7 +142,7 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
   let closed = false;
 
   const record: SharedLink['record'] = (fields, mail, objects) => {
-    const numbered: TrafficRecord = Object.assign({ id: nextRecordId }, fields);
+    const numbered: TrafficRecord = Object.assign(fields, { id: nextRecordId });
     nextRecordId += 1;
     locks.add(numbered);
     options.onRecord(numbered);

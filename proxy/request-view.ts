@@ -5,7 +5,7 @@
 
 import type { HeaderNames } from '../core/contracts/headers.ts';
 import type { RequestMeaning, RequestView } from '../core/contracts/links.ts';
-import type { Effect, RequestFacts } from '../core/evidence/index.ts';
+import type { Effect, RequestFacts, TrafficRecord } from '../core/evidence/index.ts';
 import type { Draft } from '../core/util/draft.ts';
 import type { Link, UnnumberedRecord } from './protocol.ts';
 
@@ -126,7 +126,8 @@ export function trafficRecord(request: RequestView, result: Result): UnnumberedR
   const { from, to } = edge;
   const { protocol, connection } = request;
   const { told } = result;
-  const record: Partial<Draft<UnnumberedRecord>> = { edge: `${from}->${to}`, from, to };
+  // The plane sets the id in this place, which spares it a copy of each record.
+  const record: Partial<Draft<TrafficRecord>> = { id: -1, edge: `${from}->${to}`, from, to };
   if (protocol !== undefined) record.protocol = protocol;
   if (connection !== undefined) record.connection = connection;
   record.method = method;

@@ -1,6 +1,8 @@
 /** The locks that last as long as their connection. A leader may take one at its start, and then stay silent there. */
 import type { TrafficRecord } from '../../core/evidence/index.ts';
 
+/** Every statement passes here, and few need the searches below. */
+const mentionsLock = /_(?:un)?lock/i;
 const taking = /\b(?:pg_(?:try_)?advisory_lock(?:_shared)?|get_lock)\s*\(/gi;
 const releasing = /\b(?:pg_advisory_unlock(?:_shared)?|release_lock)\s*\(/gi;
 const releasingAll = /\b(?:pg_advisory_unlock_all|release_all_locks)\s*\(/i;
@@ -26,10 +28,11 @@ export class SessionLocks {
   add(record: TrafficRecord): void {
     const { connection = 0, path, status, isEmpty, purpose } = record;
     if (!isSql(record) || status !== 200) return;
+    if (resetsSession(record)) this.#held.delete(connection);
     // A statement that is only prepared has its text too.
-    const hasRun = purpose !== 'setup';
-    if (resetsSession(record) || (hasRun && releasingAll.test(path))) this.#held.delete(connection);
-    const change = hasRun && !isEmpty ? countOf(taking, path) - countOf(releasing, path) : 0;
+    if (purpose === 'setup' || !mentionsLock.test(path)) return;
+    if (releasingAll.test(path)) this.#held.delete(connection);
+    const change = isEmpty ? 0 : countOf(taking, path) - countOf(releasing, path);
     const count = (this.#held.get(connection)?.count ?? 0) + change;
     if (count <= 0) this.#held.delete(connection);
     else if (change !== 0) this.#held.set(connection, { count, record });
