@@ -133,14 +133,19 @@ describe('a customer who numbers two orders', () => {
   const orders = { first: 'orders id=$id-1 status=done', second: 'orders id=$id-2 status=failed' };
   const paid = { one: 'payments amount=10 order=$id-1', two: 'payments amount=20 order=$id-2' };
 
-  function findingAfter(rows: Record<string, string>, further: readonly string[], accepted = '') {
+  function findingAfter(rows: Record<string, string>, further: readonly string[], accepted = '', more = {}) {
     const usual = { ...orders, ...rows };
     const looks = [{}, usual].map((state) => ({ effects: effectsOf(state), isOfOneTransaction: false }));
     const baseline = { steps: success, states: [[], effectsOf(usual)], path: pathOf([looks, looks]) };
     const oracle = new Oracle(new Map([['order', baseline]]), rulingsOf(accepted));
     const effects = effectsOf({ ...usual, ...Object.fromEntries(further.entries()) });
-    return oracle.assess({ journey: 'order', steps: success, effects }).finding;
+    return oracle.assess({ journey: 'order', steps: success, effects, ...more }).finding;
   }
+
+  it('keeps the row of one order when a copy of the other, which comes without faults too, is taken off', () => {
+    const [first, second] = ['shipments order=$id-1', 'shipments order=$id-2'];
+    expect(findingAfter({ one: first, two: second }, [first], '', { repeats: [first] })).toBeUndefined();
+  });
 
   it.each([
     ['entries amount=1 kind=refund order=$id-2', ['entries amount=1 kind=refund order=$id-1'], false],

@@ -258,7 +258,10 @@ export class GivingUp {
     const dead = [...waiting.filter(isOfBroker), ...[...waiting, ...changes.filter(isOfOwnQueue)].filter(isDeadJob)];
     if (dead.length === 0 && this.#exhausted.size === 0) return {};
     const { from, name } = this.#seam;
-    recorder.notice(counted`after ${this.#tries} tr[y|ies] of ${name}, ${from} gives up and leaves a dead letter`);
+    // A worker that sleeps through a long back-off keeps its message too.
+    const isOnlyKept = this.#exhausted.size === 0 && dead.every(isOfBroker);
+    const does = isOnlyKept ? 'stops and leaves its message unacknowledged' : 'gives up and leaves a dead letter';
+    recorder.notice(counted`after ${this.#tries} tr[y|ies] of ${name}, ${from} ${does}`);
     return { deadLetters: tablesOf(dead) };
   }
 
