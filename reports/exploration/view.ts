@@ -183,7 +183,7 @@ function sightOf({ journeys }: Exploration): string {
   const total = (of: 'writes' | 'seen'): number => journeys.reduce((sum, { sight }) => sum + (sight?.[of] ?? 0), 0);
   return total('writes') === 0
     ? ''
-    : ` ${formatCount(total('seen'))} of ${plural(total('writes'), 'write is', 'writes are')} checked.`;
+    : ` The comparison sees ${formatCount(total('seen'))} of ${plural(total('writes'), 'write', 'writes')}.`;
 }
 
 function effortOf({ trials }: Exploration, durationMs: number): string {

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { hasOwnNetworksAnd } from '../test-support/own-networks.ts';
 import { explore, type Flags, patient } from './support/project.ts';
-import { diffsIn, expectFinding, expectVerdict, kindsIn, notesIn, trialsMade } from './support/verdicts.ts';
+import { diffsIn, expectFinding, expectVerdict, notesIn, trialsMade } from './support/verdicts.ts';
 
 describe.runIf(hasOwnNetworksAnd('psql'))('the explorer', patient, () => {
   it('kills a service between its answer and its write, by default', async () => {
@@ -33,7 +33,7 @@ describe.runIf(hasOwnNetworksAnd('psql'))('the explorer', patient, () => {
   it('tells a loss from a repair after the horizon', async () => {
     const report = await explore('late-repair', { target: 'retrying.ts', horizon: '1s' });
     expectFinding(report, 'lost', /-orders /);
-    expect(kindsIn(report)).toContain('repaired');
+    expect(notesIn(report)).toContain('the system repaired order: lost-request api>db INSERT orders');
   });
 });
 

@@ -18,13 +18,17 @@ const diagnosis: Diagnosis = {
       findings: [{ subject: 'docker', state: 'bad', detail: 'no response', advice: 'start it' }],
     },
   ],
-  nemeses: [{ name: 'pause-leader', drivers: { local: true, docker: false } }],
+  nemeses: [
+    { name: 'pause-leader', drivers: { local: true, docker: false } },
+    { name: 'disk-full', drivers: { local: false, docker: false } },
+  ],
 };
 
 group('harness doctor', () => {
-  it('shows which drivers each nemesis can run with, and why a driver does not work and what to do', () => {
-    const text = describe(diagnosis);
-    expect(text).toMatch(/^ {2}pause-leader {2}✓ {6}✗ *$/m);
+  it('shows which faults a driver lacks, and why a driver does not work and what to do', () => {
+    const text = describe(diagnosis, true);
+    expect(text).toContain('✓ local, with all faults but disk-full\n');
+    expect(text).toMatch(/\nReady\..*\n$/);
     expect(text).toContain('✗ docker: no response\n        try  start it');
     expect(text).toContain('~ netem: tc netem does not work here');
   });

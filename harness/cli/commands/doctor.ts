@@ -1,5 +1,4 @@
 /** `harness doctor` checks what this machine can run. If something can't run, it says why and what to do. */
-import { table } from '../../../core/util/table.ts';
 import { exitCodes, type ResolvedConfig } from '../../config/index.ts';
 import type { Command } from '../command.ts';
 import { configOf, settingFlags } from '../config-of.ts';
@@ -49,10 +48,11 @@ export const doctorCommand: Command = {
       ? await configFor('kubernetes', clusterFlags)
       : undefined;
     const diagnosis = await diagnose({ runsDirectory: config.runsDirectory, ssh, cluster, nemeses });
+    const isReady = canRun(diagnosis, ['local', ssh && 'ssh', cluster?.driver]);
     context.io.stdout(
-      args['json'] === true ? `${JSON.stringify({ schemaVersion: 1, ...diagnosis })}\n` : describe(diagnosis),
+      args['json'] === true ? `${JSON.stringify({ schemaVersion: 1, ...diagnosis })}\n` : describe(diagnosis, isReady),
     );
-    return canRun(diagnosis, ['local', ssh && 'ssh', cluster?.driver]) ? exitCodes.valid.code : exitCodes.deploy.code;
+    return isReady ? exitCodes.valid.code : exitCodes.deploy.code;
   },
 };
 
@@ -66,12 +66,11 @@ function canRun({ machine, drivers }: Diagnosis, required: readonly unknown[]): 
 
 const marks: Readonly<Record<Examination['state'], string>> = { good: '✓', limited: '~', bad: '✗' };
 
-export function describe({ machine, kernel, drivers, nemeses }: Diagnosis): string {
-  const names = drivers.map(({ driver }) => driver);
-  const rows = nemeses.map(({ name, drivers: runs }) => [
-    name,
-    ...names.map((driver) => (runs[driver] === true ? '✓' : '✗')),
-  ]);
+export function describe({ machine, kernel, drivers, nemeses }: Diagnosis, isReady: boolean): string {
+  const faultsOf = (driver: string): string => {
+    const lacking = nemeses.flatMap(({ name, drivers: runs }) => (runs[driver] === true ? [] : name));
+    return lacking.length === 0 ? 'all faults' : `all faults but ${lacking.join(', ')}`;
+  };
   return [
     'This machine',
     ...machine.flatMap(lines),
@@ -81,12 +80,11 @@ export function describe({ machine, kernel, drivers, nemeses }: Diagnosis): stri
     '',
     'Drivers',
     ...drivers.flatMap(({ driver, usable, findings }) => [
-      `  ${usable ? '✓' : '✗'} ${driver}`,
+      usable ? `  ✓ ${driver}, with ${faultsOf(driver)}` : `  ✗ ${driver}`,
       ...findings.flatMap((finding) => lines(finding).map((line) => `  ${line}`)),
     ]),
     '',
-    'Nemeses that can run with each driver',
-    ...table([['', ...names], ...rows], { indent: '  ' }),
+    isReady ? 'Ready. A run needs only one driver that works.' : 'Not ready. Follow the advice under each ✗ above.',
     '',
   ].join('\n');
 }

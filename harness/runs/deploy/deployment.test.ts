@@ -43,7 +43,7 @@ describe('a deployment', () => {
       message: expect.stringMatching(/^the target was not healthy after 4 s: mute \(.+\)$/),
       advice: expect.stringContaining('if mute is only slow, add `readyWithinMs: 60_000`'),
     });
-    expect(notes).toContainEqual(expect.stringMatching(/^waiting for mute \(.+\); its last line: replaying$/));
+    expect(notes).toContainEqual(expect.stringMatching(/^waiting for mute to start \(.+\); its last line: replaying$/));
   });
 
   it('does not wait for a node that ended by itself, and shows its last output', async () => {

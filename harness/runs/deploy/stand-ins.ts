@@ -163,7 +163,7 @@ export function outsideOf({
     standIns,
     onUnknownName(node, name) {
       if (target.project?.without.includes(name)) return remarkOnName(`${node} looks for ${name}, which is left out`);
-      const advice = `; if it is an outside service, add to the target: standIns: { ${lineFor(name)} }`;
+      const advice = `; that is harmless for an update check, but if customers need it, add to the target: standIns: { ${lineFor(name)} }`;
       remarkOnName(`${node} can't find the host ${name}${isOutsideName(name) ? advice : ''}`);
       told.add(name);
       // A journey often ends at the first, and each further one would cost a run.

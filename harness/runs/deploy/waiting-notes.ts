@@ -27,7 +27,7 @@ export async function noteWaiting(
     for (const [node, reason] of waiting()) {
       const line = lastLogLines(runDirectory, node).at(-1)?.line.slice(0, longestLine);
       note(
-        `waiting for ${node} (${reason}); ${line === undefined ? 'it has printed nothing' : `its last line: ${line}`}`,
+        `waiting for ${node} to start (${reason}); ${line === undefined ? 'it has printed nothing' : `its last line: ${line}`}`,
       );
     }
   }

@@ -58,7 +58,7 @@ export async function endJournal(run: Run, ended: Omit<Fact<'ended'>, 'is'>, sto
 export async function publishSoFar(run: Run, log: Log, { colour, stdout, stderr }: RunIo): Promise<void> {
   const { config, registry, directory: runDirectory, secrets } = run;
   const found = explorationOf(log);
-  const doubt = `it is under way, or was killed; then continue with: harness explore --resume ${runDirectory}`;
+  const doubt = `it is under way, or was killed; then continue with: npx harness explore --resume ${runDirectory}`;
   const exploration = marked({ ...found, doubts: [doubt, ...found.doubts], needs: [] }, secrets);
   const evidence = evidenceOf(run, exploration);
   const judgement = await judge(run, evidence);

@@ -150,7 +150,7 @@ export class Share {
     const whole = lane && claims ? path.dirname(claims) : this.run.directory;
     return changed
       ? ''
-      : `; continue with: harness ${commandNameOf(this.run.config)} --resume ${quoted(path.relative('.', whole))}`;
+      : `; continue with: npx harness ${commandNameOf(this.run.config)} --resume ${quoted(path.relative('.', whole))}`;
   }
 
   stop(why: string): void {

@@ -224,10 +224,14 @@ export class Instances {
     const recalled = found && (await recall(context, { ...found, early }));
     const from = found?.from ?? 'the first lane';
     if (typeof recalled === 'string' && found?.isSpare) throw new Withdrawal(recalled);
-    if (typeof recalled === 'string') recorder.notice(`all was learned again, since unlike in ${from}, ${recalled}`);
-    else if (found?.from !== undefined)
+    if (typeof recalled === 'string') {
+      const why = `since unlike in ${from}, ${recalled}`;
+      // A recheck then takes minutes longer than its user expects.
+      if (found?.from !== undefined) recorder.announce({ name: 'learning', text: `learning all again, ${why}` });
+      recorder.notice(`all was learned again, ${why}`);
+      this.#runs.length = 0;
+    } else if (found?.from !== undefined)
       recorder.notice(`what ${from} has learned was taken over, since a run without faults agrees with it`);
-    if (typeof recalled === 'string') this.#runs.length = 0;
     this.hasRecalled = typeof recalled === 'object';
     const learning =
       typeof recalled === 'object' ? recalled : await learnSource(context, source, (text) => recorder.notice(text));
