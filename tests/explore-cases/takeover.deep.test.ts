@@ -85,6 +85,6 @@ describe.runIf(hasOwnNetworksAnd('psql'))('the job of a killed worker', patient,
   it('is lost if none comes, and the run says how long it has waited', async () => {
     const { code, stdout } = await killed('off');
     expect(code, stdout).toBe(1);
-    expect(stdout).toContain('No reaper has freed the claim in orders.taken_at within 5m');
+    expect(stdout).toContain('No reaper has freed the claim in orders.taken_at within 130s');
   });
 });
