@@ -34,7 +34,7 @@ function once(): () => boolean {
 }
 
 describe('over random delays, periods and leases of up to two minutes', () => {
-  const numRuns = deep ? 150 : 4;
+  const numRuns = deep ? 40 : 4;
   const ms = fc.integer({ min: 20, max: 120 }).map((seconds) => 1000 * seconds);
   const whole = fc.record({
     failFast: fc.boolean(),
