@@ -2,6 +2,7 @@
 import { rmSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { command, makeProject } from '../bench/gate/project.ts';
+import { deep } from './test-support/cases.ts';
 import { hasPythonModule } from './test-support/needs.ts';
 import { hasOwnNetworksAnd } from './test-support/own-networks.ts';
 import { runHarness } from './test-support/whole-run.ts';
@@ -24,12 +25,13 @@ describe.runIf(hasOwnNetworksAnd('psql') && hasPythonModule('pytest'))('a pull r
     ]);
   });
 
-  it('is ended by its budget before the first trial, and --allow-unknown warns of that', async () => {
-    const folder = makeProject('harmless');
-    const { code, stdout, stderr } = await explore('--changed main --budget 1s --allow-unknown', folder);
-    expect([code, stdout]).toEqual([0, expect.stringContaining('No trial was run: the budget was used up')]);
-    expect(stderr).toContain('warning: no trial was run');
-    const resumed = await runHarness(folder, 'explore --resume runs/latest');
-    expect([resumed.code, resumed.stderr]).toEqual([64, expect.stringContaining("can't be resumed")]);
-  });
+  if (deep)
+    it('is ended by its budget before the first trial, and --allow-unknown warns of that', async () => {
+      const folder = makeProject('harmless');
+      const { code, stdout, stderr } = await explore('--changed main --budget 1s --allow-unknown', folder);
+      expect([code, stdout]).toEqual([0, expect.stringContaining('No trial was run: the budget was used up')]);
+      expect(stderr).toContain('warning: no trial was run');
+      const resumed = await runHarness(folder, 'explore --resume runs/latest');
+      expect([resumed.code, resumed.stderr]).toEqual([64, expect.stringContaining("can't be resumed")]);
+    });
 });

@@ -87,13 +87,16 @@ describe('the secrets of a system', () => {
       expect([replayed.code, leaksIn(directory, replayed)]).toEqual([1, []]);
     });
 
-  it.each(['test --workload order', 'explore'])('are masked if `%s` fails to start', async (command) => {
-    const directory = folder();
-    const run = await runHarness(directory, `${command} --target ${target} --target-option API_KEY=SECRETrevoked`);
-    expect([run.code, leaksIn(directory, run)]).toEqual([4, []]);
-  });
+  it.each(['test --workload order', ...(deep ? ['explore'] : [])])(
+    'are masked if `%s` fails to start',
+    async (command) => {
+      const directory = folder();
+      const run = await runHarness(directory, `${command} --target ${target} --target-option API_KEY=SECRETrevoked`);
+      expect([run.code, leaksIn(directory, run)]).toEqual([4, []]);
+    },
+  );
 
-  it.each(['SIGINT', 'SIGKILL', 'SIGKILL with its guardian'])('are masked after %s', async (end) => {
+  it.each([...(deep ? ['SIGINT', 'SIGKILL'] : []), 'SIGKILL with its guardian'])('are masked after %s', async (end) => {
     const directory = folder();
     const running = startHarness(directory, `test ${shop} --workload checked --time 300 --rate 5`);
     onTestFinished(() => void running.child.kill());
