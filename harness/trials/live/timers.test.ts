@@ -81,11 +81,13 @@ describe('over random delays, periods and leases of up to two minutes', () => {
     return holds(broken, anyPlan, ['invalid']);
   });
 
-  it("a sweeper's late double is invalid", () =>
+  // If our kills let the sweeper run only once, its period is unknown, and no repetition waits for it. The double is
+  // then seen once, and to review.
+  it("a sweeper's late double is not valid", () =>
     holds(
       ms.map((sweepMs) => ({ ...doubling, sweepMs })),
       whole,
-      ['invalid'],
+      ['unknown', 'invalid'],
     ));
 
   it('an order that a sweeper forgets once is not valid', () =>
@@ -200,6 +202,12 @@ describe('a loss', () => {
   it('that comes once is not cleared by a later wait on a fresh copy', async () => {
     const shop = { ...sweeping, sweepMs: 70_000, abandonedAfterMs: 3000, forgetsOrder: once() };
     const { verdict, summary } = await run(shop, { ...plans.explore(), failFast: true });
+    expect(verdict, summary).toBe('unknown');
+  });
+
+  it('that comes once is not dropped with its copy, while others with that ending have the waits', async () => {
+    const shop = { ...sweeping, sweepMs: 34_000, abandonedAfterMs: 600_000, forgetsOrder: once() };
+    const { verdict, summary } = await run(shop, plans.explore());
     expect(verdict, summary).toBe('unknown');
   });
 

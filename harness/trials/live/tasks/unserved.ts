@@ -105,7 +105,9 @@ export class Unserved {
     for (const crowd of this.#present) crowd.judgeNow = undefined;
   }
 
+  /** A reset takes the suspects' customers with it, also those whose ending had its wait in another trial. */
   async beforeReset(lane: Lane): Promise<void> {
+    await this.beforeKills(lane);
     if (waitingIn(this.#present).length > 0 && (await this.#look(lane)))
       await this.#outlast(lane, () => newAmong(lane, waitingIn(this.#present)));
     for (const crowd of this.#present) crowd.judgeNow = undefined;
