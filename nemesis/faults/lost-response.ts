@@ -33,7 +33,11 @@ const options = {
     values: [...lossOptions.how.values, '502', '504'],
     description: `${lossOptions.how.description}; in HTTP/1 also 502 or 504`,
   },
-  windowMs: { default: 8000, description: 'how long to wait for requests and for their retries, milliseconds' },
+  windowMs: {
+    default: 8000,
+    description:
+      'how long to wait for requests and for their retries, milliseconds; twice if only responses without an effect were lost',
+  },
 } as const;
 
 /** Any other status would be a lie after the effect. */

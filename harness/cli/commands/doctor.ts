@@ -69,6 +69,7 @@ const marks: Readonly<Record<Examination['state'], string>> = { good: '✓', lim
 export function describe({ machine, kernel, drivers, nemeses }: Diagnosis, isReady: boolean): string {
   const faultsOf = (driver: string): string => {
     const lacking = nemeses.flatMap(({ name, drivers: runs }) => (runs[driver] === true ? [] : name));
+    if (lacking.length === nemeses.length) return 'no fault until this machine is ready';
     return lacking.length === 0 ? 'all faults' : `all faults but ${lacking.join(', ')}`;
   };
   return [
@@ -84,7 +85,7 @@ export function describe({ machine, kernel, drivers, nemeses }: Diagnosis, isRea
       ...findings.flatMap((finding) => lines(finding).map((line) => `  ${line}`)),
     ]),
     '',
-    isReady ? 'Ready. A run needs only one driver that works.' : 'Not ready. Follow the advice under each ✗ above.',
+    isReady ? 'Ready. Runs can use each driver that has a ✓.' : 'Not ready. Follow the advice under each ✗ above.',
     '',
   ].join('\n');
 }

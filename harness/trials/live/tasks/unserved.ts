@@ -107,7 +107,9 @@ export class Unserved {
 
   /** A reset takes the suspects' customers with it, also those whose ending had its wait in another trial. */
   async beforeReset(lane: Lane): Promise<void> {
-    await this.beforeKills(lane);
+    const context = lane.instances.isOpen ? await lane.instances.open() : undefined;
+    if (context && suspectsIn(lane.recorder.log).some((one) => lacksItsEffects(context, one)))
+      await this.beforeKills(lane);
     if (waitingIn(this.#present).length > 0 && (await this.#look(lane)))
       await this.#outlast(lane, () => newAmong(lane, waitingIn(this.#present)));
     for (const crowd of this.#present) crowd.judgeNow = undefined;
