@@ -1,7 +1,6 @@
 /**
  * Measures the command as whole processes: its start beside Node.js alone, and `harness check` beside Porcupine on each
- * generated row of `bench/linearizable.ts` with 100,000 operations or more. The programs take turns, and medians count.
- * It needs Go and GNU time.
+ * generated row of `bench/linearizable.ts`. The programs take turns, and medians count. It needs Go and GNU time.
  *
  * Try it: npm run bench:command
  * Or the rows whose name contains a text: npm run bench:command -- 'stale read'
@@ -37,7 +36,7 @@ try {
   });
   console.log('| history | harness | Porcupine | ratio |\n|---|--:|--:|--:|');
   for (const row of rows.filter(({ name }) => name.includes(wanted))) {
-    if ('shape' in row.source && row.source.shape.operations >= 100_000) await printCheck(row, row.source.shape);
+    if ('shape' in row.source) await printCheck(row, row.source.shape);
   }
 } finally {
   rmSync(scratch, { recursive: true, force: true });
