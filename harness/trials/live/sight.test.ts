@@ -47,7 +47,8 @@ describe('a generated shop that drops or repeats a write is never valid, unless 
       const shop: Blueprint = {
         ...given,
         effect: 'invoice',
-        noise: [...given.noise, 'counter'],
+        // That one is an `UPDATE orders` too, and a wrong count of attempts is no harm.
+        noise: [...given.noise.filter((one) => one !== 'attempt counter'), 'counter'],
         habits: [...new Set([...(given.habits ?? []), ...needed])],
       };
       for (const times of [0, 2] as const) {
