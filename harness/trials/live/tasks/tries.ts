@@ -171,8 +171,7 @@ export class Tries {
       }
     } catch (error) {
       if (!(error instanceof DataLost)) throw error;
-      // At once, since a last look at its waiting customers would take the wiped rows for late changes.
-      await this.#lane.instances.close();
+      this.#lane.unserved.afterLostData();
       yield 'reset';
       leaveOut({ status: 'not reached', why: error.message, isRequired: false });
     }
