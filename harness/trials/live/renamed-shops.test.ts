@@ -40,16 +40,11 @@ const renaming =
     return { ...simulated, state: { ...simulated.state, read } };
   };
 
-/** Where a name doesn't suggest money or stock, the same state is only torn. */
-const withoutRoles = (kind: string): string =>
-  ['refused but done', 'paid for nothing', 'orphaned'].includes(kind) ? 'torn' : kind;
-
 /** With the harm that an excuse has turned into a review. */
 const harmsIn = ({ endings }: Explored): readonly string[] =>
-  endings.flatMap((one) => (breaksPromise(one) ? one.kind : (one.excuses?.[0]?.kind ?? []))).map(withoutRoles);
+  [...new Set(endings.flatMap((one) => (breaksPromise(one) ? one.kind : (one.excuses?.[0]?.kind ?? []))))].sort();
 
-const sureHarmsIn = ({ endings }: Explored): string[] =>
-  endings.filter(breaksPromise).map(({ kind }) => withoutRoles(kind));
+const sureHarmsIn = ({ endings }: Explored): string[] => endings.filter(breaksPromise).map(({ kind }) => kind);
 
 it('renaming a route, a table or a column changes no harm, except by an excuse or until a question is answered', async () => {
   const everAsked = new Set<string>();

@@ -34,7 +34,7 @@ function once(): () => boolean {
 }
 
 describe('over random delays, periods and leases of up to two minutes', () => {
-  const numRuns = deep ? 40 : 4;
+  const numRuns = deep ? 150 : 4;
   const ms = fc.integer({ min: 20, max: 120 }).map((seconds) => 1000 * seconds);
   const whole = fc.record({
     failFast: fc.boolean(),
@@ -81,13 +81,11 @@ describe('over random delays, periods and leases of up to two minutes', () => {
     return holds(broken, anyPlan, ['invalid']);
   });
 
-  // If our kills let the sweeper run only once, its period is unknown, and no repetition waits for it. The double is
-  // then seen once, and to review.
-  it("a sweeper's late double is not valid", () =>
+  it("a sweeper's late double is invalid", () =>
     holds(
       ms.map((sweepMs) => ({ ...doubling, sweepMs })),
       whole,
-      ['unknown', 'invalid'],
+      ['invalid'],
     ));
 
   it('an order that a sweeper forgets once is not valid', () =>
