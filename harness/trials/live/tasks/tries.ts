@@ -171,7 +171,6 @@ export class Tries {
       }
     } catch (error) {
       if (!(error instanceof DataLost)) throw error;
-      this.#lane.unserved.afterLostData();
       yield 'reset';
       leaveOut({ status: 'not reached', why: error.message, isRequired: false });
     }

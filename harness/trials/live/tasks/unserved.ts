@@ -51,7 +51,6 @@ export class Unserved {
   readonly #overdue = new Set<number>();
   /** Those whose customers the system has left waiting, while it served their repetitions. */
   readonly #passedOver = new Set<number>();
-  #hasLostData = false;
 
   /** A storm or a soak has itself waited for what would make the run invalid. */
   addCrowd(number: number, purpose: Fact<'crowded'>['purpose'], look: CrowdLook, judgeNow: () => CrowdLook): void {
@@ -106,24 +105,14 @@ export class Unserved {
     for (const crowd of this.#present) crowd.judgeNow = undefined;
   }
 
-  /** This copy gets no last look, which would take its wiped rows for late changes. */
-  afterLostData(): void {
-    this.#hasLostData = true;
-  }
-
-  async beforeReset(lane: Lane): Promise<void> {
-    if (!this.#hasLostData) await this.#lookLast(lane);
-    this.#hasLostData = false;
-    for (const crowd of this.#present) crowd.judgeNow = undefined;
-  }
-
   /** A reset takes the suspects' customers with it, also those whose ending had its wait in another trial. */
-  async #lookLast(lane: Lane): Promise<void> {
+  async beforeReset(lane: Lane): Promise<void> {
     const context = lane.instances.isOpen ? await lane.instances.open() : undefined;
     if (context && suspectsIn(lane.recorder.log).some((one) => lacksItsEffects(context, one)))
       await this.beforeKills(lane);
     if (waitingIn(this.#present).length > 0 && (await this.#look(lane)))
       await this.#outlast(lane, () => newAmong(lane, waitingIn(this.#present)));
+    for (const crowd of this.#present) crowd.judgeNow = undefined;
   }
 
   get #present(): readonly LeftCrowd[] {
