@@ -14,7 +14,7 @@ const browser = ['reports/**/browser.test.ts'];
 /** They compare the manual, the help and the import rules with the code. */
 const repository = ['tests/without-nodes/{boundaries,docs,docs-types,saved-output}.test.ts'];
 /** They take a quarter of the time of all unit tests, so CI runs them while other steps only wait. */
-const simulations = ['harness/trials/live/{timers,periodic,under-load,time-under-load,*-shops}.test.ts'];
+const simulations = ['harness/trials/live/{timers*,periodic,under-load,time-under-load,*-shops}.test.ts'];
 /** It lies beside its code, but starts nodes and waits for them, as the files of `tests/` do. */
 const wholeRuns = 'harness/commands/test/under-load.test.ts';
 

@@ -17,6 +17,7 @@ const patterns = {
   'explore/harm': /explore-(files|objects|provider|read-back)/,
   'explore/kinds': /tests\/explore-(kinds|stripe)/,
   'explore/broken-shops': /trials\/live\/(broken|renamed|split)-shops/,
+  'explore/timers': /trials\/live\/timers/,
   'explore/simulations': /^(harness\/(rulings|plan|customers|learn|trials|commands\/explore)|checkers\/effects)\//,
   'explore/command': /^tests\/explore(-lanes|-packed|-pasted)?\./,
   'explore/tests': /explore/,

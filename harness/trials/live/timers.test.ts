@@ -1,107 +1,22 @@
 /** Systems that repair by their own clock, which is slower than the horizon. All times are those of a default run. */
-import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { verdictOfEnding } from '../../../core/evidence/exploration.ts';
-import { deep } from '../../../tests/test-support/cases.ts';
 import { defaults } from '../../config/index.ts';
 import { entriesOf, explorationOf } from '../verdict/index.ts';
 import { type Blueprint, plainShop } from './test-support/blueprints.ts';
 import { type Explored, exploreSimulated, lostCharge, type Simulation } from './test-support/index.ts';
-import { type SimulatedLoad, simulatedLoad } from './test-support/load.ts';
+import { simulatedLoad } from './test-support/load.ts';
+import { doubling, once, plans, retrying, run, sweeping } from './test-support/timed-shops.ts';
 
 const { horizonMs, timersMs } = defaults;
 const unsentCharge = 'order: lost-request api>pay.example POST /charges';
-const sweeping: Blueprint = { ...plainShop, horizonMs, leavesErrors: true, sweepMs: 60_000, abandonedAfterMs: 30_000 };
-const retrying: Blueprint = { ...plainShop, horizonMs, handOver: 'timer', retryMs: 45_000 };
 const losing: Blueprint = { ...sweeping, mistake: 'no recovery' };
 
-const plans = {
-  explore: (): Simulation => ({ only: ['>pay.example', 'UPDATE orders'], skip: ['race'] }),
-  test: (): Simulation => ({ load: simulatedLoad({ groupSize: 6, seed: 1, stormAt: 'pay.example' }) }),
-};
 const alone = (): Simulation => ({ load: simulatedLoad({ groupSize: 1, seed: 1 }), only: [unsentCharge] });
 
-const run = (shop: Blueprint, more: Simulation): Promise<Explored> => exploreSimulated(shop, { timersMs, ...more });
 const invalidIn = ({ endings }: Explored) =>
   endings.flatMap((ending) => (verdictOfEnding(ending) === 'invalid' ? ending.kind : []));
 const msOf = ({ log }: Explored): number => log.at(-1)?.atMs ?? 0;
-
-const doubling: Blueprint = { ...plainShop, horizonMs, sweepMs: 60_000, sweepsTwice: true };
-
-function once(): () => boolean {
-  let asked = 0;
-  return () => asked++ === 0;
-}
-
-describe('over random delays, periods and leases of up to two minutes', () => {
-  const numRuns = deep ? 150 : 4;
-  const ms = fc.integer({ min: 20, max: 120 }).map((seconds) => 1000 * seconds);
-  const whole = fc.record({
-    failFast: fc.boolean(),
-    load: fc.record({ seed: fc.integer({ min: 1, max: 1000 }), groupSize: fc.constantFrom(6, 3, 1) }),
-  });
-  /** Without a load, it is an exploration. */
-  type Flags = Pick<Simulation, 'failFast' | 'only'> & { readonly load?: SimulatedLoad };
-  const anyPlan = fc.oneof({ arbitrary: whole, weight: 3 }, fc.record({ failFast: fc.boolean() }));
-  const sweepers = fc
-    .record({ sweepMs: ms, abandonedAfterMs: fc.constantFrom(3000, 600_000) })
-    .map((own): Blueprint => ({ ...sweeping, ...own }));
-  const retriers = ms.map((retryMs): Blueprint => ({ ...retrying, retryMs }));
-  const sound = fc.oneof(
-    sweepers,
-    retriers,
-    // Only a kill leaves work for this one.
-    sweepers.map(({ leavesErrors: _, ...shop }): Blueprint => shop),
-    fc.tuple(ms, ms).map(([sweepMs, leaseMs]): Blueprint => ({ ...sweeping, sweepMs, leaseMs })),
-    ms.map((breakerMs): Blueprint => ({ ...plainShop, horizonMs, breakerMs })),
-  );
-  const holds = (
-    shops: fc.Arbitrary<Blueprint>,
-    among: fc.Arbitrary<Flags>,
-    verdicts: readonly string[],
-  ): Promise<void> =>
-    fc.assert(
-      fc.asyncProperty(shops, among, async (shop, { load, ...flags }) => {
-        const plan = load ? { load: simulatedLoad({ ...load, stormAt: 'pay.example' }) } : plans.explore();
-        const { verdict, summary } = await run(shop, { ...plan, ...flags });
-        expect(verdicts, summary).toContain(verdict);
-      }),
-      { numRuns, endOnFailure: true },
-    );
-
-  it('a sound system is valid', () => holds(sound, anyPlan, ['valid']));
-
-  it('a loss or a double is invalid', () => {
-    const broken = fc.oneof(
-      sweepers.map((shop): Blueprint => ({ ...shop, mistake: 'no recovery' })),
-      sweepers.map((shop): Blueprint => ({ ...shop, mistake: 'fresh key' })),
-      retriers.map((shop): Blueprint => ({ ...shop, mistake: 'fresh key' })),
-      fc.constant<Blueprint>({ ...retrying, mistake: 'retry only at start' }),
-    );
-    return holds(broken, anyPlan, ['invalid']);
-  });
-
-  it("a sweeper's late double is invalid", () =>
-    holds(
-      ms.map((sweepMs) => ({ ...doubling, sweepMs })),
-      whole,
-      ['invalid'],
-    ));
-
-  it('an order that a sweeper forgets once is not valid', () =>
-    holds(
-      sweepers.map((shop) => ({ ...shop, forgetsOrder: once() })),
-      anyPlan,
-      ['unknown', 'invalid'],
-    ));
-
-  it('a retry that is forgotten once is not valid, unless a restart serves its customer', () =>
-    holds(
-      retriers.map((shop) => ({ ...shop, forgetsRetry: once() })),
-      whole.map((flags) => ({ ...flags, only: ['lost-request', 'storm'] })),
-      ['unknown', 'invalid'],
-    ));
-});
 
 describe.each(['explore', 'test'] as const)('in the plan of %s', (plan) => {
   it.each([
@@ -270,6 +185,11 @@ describe('the last watch', () => {
   it('confirms a double by its trial, although a storm has shown it only once', async () => {
     const load = simulatedLoad({ groupSize: 6, seed: 6, stormAt: 'pay.example' });
     expect(invalidIn(await run({ ...doubling, sweepMs: 42_000 }, { load }))).toEqual(['doubled']);
+  });
+
+  it("waits for a storm's double again, although the sweeper's period is not known yet", async () => {
+    const load = simulatedLoad({ groupSize: 1, seed: 992, stormAt: 'pay.example' });
+    expect(invalidIn(await run({ ...doubling, sweepMs: 89_000 }, { load, failFast: true }))).toEqual(['doubled']);
   });
 
   it('takes what is left of the period, and nothing more if that is short', async () => {

@@ -18,7 +18,7 @@ export { type DueGroup, likelyOutagesIn, repairedIn, sortOf, unexplainedIn, unre
 export { endingsIn, type Standing, standingIn } from './endings.ts';
 export { type Estimate, estimateIn, leftMsIn, timeLeftOf } from './estimate.ts';
 export { explorationOf, waitingIn } from './exploration.ts';
-export { lateMsOf, servedAfterFaultsMs } from './late-changes.ts';
+export { lateMsOf, servedAfterFaultsMs, spoiltLaterIn } from './late-changes.ts';
 export {
   type AttemptOfTrial,
   attemptIn,

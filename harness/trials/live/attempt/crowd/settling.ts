@@ -102,6 +102,7 @@ export class CrowdSettling {
       look = await this.#settle(0, pauseMs);
     }
     if (hasFaults && (await this.#outlastTimers(look, beganMs))) look = await this.#settle(0, pauseMs);
+    if (await this.#awaitHarms(look, beganMs)) look = await this.#settle(0, pauseMs);
     const isBroken = [...look.customers, ...look.ofAll].some(({ finding }) => finding && wouldBeInvalid(finding));
     const passing = hasFaults && !isBroken ? this.#passing : undefined;
     const ms = msOf(this.#changedAt) - beganMs;
@@ -117,8 +118,7 @@ export class CrowdSettling {
 
   /** All customers share this wait. Resolves with whether any absence has changed. See `verdict/absences.ts`. */
   async #outlastTimers(look: CrowdLook, beganMs: number): Promise<boolean> {
-    const { instance, recorder, outwaited } = this.#context;
-    const { clock, signal, settler } = instance.system;
+    const { recorder, outwaited } = this.#context;
     // What has lasted in aged rows may pass in others.
     const how = missesAgedRows(recorder.log) ? 'lasting unaged' : 'lasting';
     const keyOf = (finding: JudgedEnding): string => `${how} ${sortOf(finding)}`;
@@ -129,20 +129,35 @@ export class CrowdSettling {
     const openIn = ({ customers, ofAll }: CrowdLook): readonly JudgedEnding[] =>
       absencesIn({ customers: customers.filter(isDue), ofAll }, isPatient || hasSlowRepair(recorder.log));
     const newsIn = (now: CrowdLook): readonly JudgedEnding[] => openIn(now).filter((one) => !outwaited.has(keyOf(one)));
-    const first = newsIn(look);
-    if (first.length === 0) return false;
-    let [left, timersMs] = [first, await seeTimers(this.#context)];
-    if (timersMs <= settler.horizonMs) return false;
-    while (left.length > 0 && recorder.nowMs - beganMs < timersMs) {
-      const lookedAt = clock.now();
-      left = newsIn(await this.#look());
-      const pauseMs = Math.max(lookPauseMs.whenCalm, 2 * msOf(clock.now() - lookedAt));
-      await recorder.timesheet.during('horizon', () => clock.sleep(pauseMs, signal), 'waiting for a repair');
-      if (recorder.nowMs - beganMs >= timersMs) timersMs = await seeTimers(this.#context);
-    }
-    left = openIn(await this.#look());
+    if (!(await this.#watch(look, beganMs, (now) => newsIn(now).length > 0, 'waiting for a repair'))) return false;
+    const left = openIn(await this.#look());
     if (left.length === openIn(look).length) for (const one of left) outwaited.add(keyOf(one));
     return left.length !== openIn(look).length;
+  }
+
+  #awaitHarms(look: CrowdLook, beganMs: number): Promise<boolean> {
+    const isAnyToCome = ({ customers, ofAll }: CrowdLook): boolean => {
+      const seen = [...customers, ...ofAll].flatMap(({ finding }) => (finding ? sortOf(finding) : []));
+      return this.#attempt.awaits?.some((sort) => !seen.includes(sort)) ?? false;
+    };
+    return this.#watch(look, beganMs, isAnyToCome, 'waiting for a late effect');
+  }
+
+  /** While `isDue`, but no longer than the system's timers take. Resolves with whether it has waited at all. */
+  async #watch(look: CrowdLook, beganMs: number, isDue: (now: CrowdLook) => boolean, why: string): Promise<boolean> {
+    const { instance, recorder } = this.#context;
+    const { clock, signal, settler } = instance.system;
+    if (!isDue(look)) return false;
+    let timersMs = await seeTimers(this.#context);
+    if (timersMs <= settler.horizonMs) return false;
+    for (let now = look; isDue(now) && recorder.nowMs - beganMs < timersMs;) {
+      const lookedAt = clock.now();
+      now = await this.#look();
+      const pauseMs = Math.max(lookPauseMs.whenCalm, 2 * msOf(clock.now() - lookedAt));
+      await recorder.timesheet.during('horizon', () => clock.sleep(pauseMs, signal), why);
+      if (recorder.nowMs - beganMs >= timersMs) timersMs = await seeTimers(this.#context);
+    }
+    return true;
   }
 
   /** See `held/`. What comes again and again is left to the trial that shows it alone. */

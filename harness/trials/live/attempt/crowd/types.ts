@@ -13,6 +13,8 @@ export interface CrowdAttempt {
   readonly hasFaults: boolean;
   /** It also waits for the repair of what is only to review. */
   readonly isPatient?: boolean;
+  /** It watches for these sorts of harm for as long as the system's timers take. See `sortOf`. */
+  readonly awaits?: readonly string[];
   /** For the report. */
   readonly trial?: string;
   /** Lets the customers come. They must have ended, and every fault be healed, when it resolves. */

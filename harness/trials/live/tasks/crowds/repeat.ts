@@ -11,6 +11,7 @@ import {
   missesAgedRows,
   repairedIn,
   sortOf,
+  spoiltLaterIn,
   unexplainedIn,
   unrepeatedIn,
 } from '../../../verdict/index.ts';
@@ -46,11 +47,20 @@ export async function* repeatCrowd(lane: Lane, number: number): Task {
   const isRepaired = (harm: Harm): boolean => grave.includes(harm) && !again.includes(harm) && mayBeRepaired(harm);
   const isDue = (made: number): boolean =>
     grave.some((harm) => !again.includes(harm) && !(made > 0 && isRepaired(harm)));
-  for (let made = 0; made < repeatsMax && isDue(made); made += 1)
-    again = [...new Set([...again, ...(yield* recurringWith(lane, first, first.faults, grave))])];
-  const withoutFaults = again.length === 0 ? [] : yield* recurringWith(lane, first, [], again);
+  let awaited: readonly Harm[] = [];
+  for (let made = 0; made < repeatsMax && isDue(made); made += 1) {
+    // A double may be the work of a slow sweeper, which happened to run during the first crowd. If that has changed
+    // the rows of a trial too, the trial's repetition will name the fault more exactly.
+    if (made > 0 && spoiltLaterIn(log) === undefined)
+      awaited = grave.filter((harm) => harm.ending.kind === 'doubled' && !again.includes(harm));
+    again = [...new Set([...again, ...(yield* recurringWith(lane, first, first.faults, grave, awaited))])];
+  }
+  const late = awaited.filter((harm) => again.includes(harm));
+  const withoutFaults = again.length === 0 ? [] : yield* recurringWith(lane, first, [], again, late);
   const confirmed = again.filter((harm) => !withoutFaults.includes(harm));
-  const needed = confirmed.length === 0 ? [] : yield* halved(lane, first, confirmed);
+  // Each half would need that long wait again.
+  const mayHalve = confirmed.length > 0 && !late.some((harm) => confirmed.includes(harm));
+  const needed = mayHalve ? yield* halved(lane, first, confirmed) : first.faults;
 
   const where = lane.instances.options.canReset ? 'on a fresh copy' : 'on the same system';
   const proof = { isConfirmed: true, confirmedBy: `it came again ${where}, and not in a twin without faults` };
@@ -102,12 +112,13 @@ function record(lane: Lane, first: Entry<'crowded'>, faults: Faults, harm: Harm,
   recordHarm(lane, { ...harm, ending: { ...harm.ending, ...result, ...whole } }, causeOf(first, faults, harm, result));
 }
 
-/** Those of `harms` that come on a fresh copy with these faults. */
+/** Those of `harms` that come on a fresh copy with these faults. It outlasts the system's timers for `awaited`. */
 async function* recurringWith(
   lane: Lane,
   first: Entry<'crowded'>,
   faults: Faults,
   harms: readonly Harm[],
+  awaited: readonly Harm[] = [],
 ): Task<readonly Harm[]> {
   const { instances, load } = lane;
   const [trial = ''] = first.trials;
@@ -124,7 +135,8 @@ async function* recurringWith(
   if (instances.options.canReset) yield 'reset';
   // A twin is waited for and probed just as long, or it would show less.
   const isPatient = harms.some(({ ending }) => !wouldBeInvalid(ending));
-  const crowded = yield* makeAndLook(lane, { ...attempt, purpose, hasFaults: true, isPatient }, trial);
+  const awaits = awaited.map(({ ending }) => sortOf(ending));
+  const crowded = yield* makeAndLook(lane, { ...attempt, purpose, hasFaults: true, isPatient, awaits }, trial);
   recordCrowd(lane, purpose, crowded);
   // Nothing else would tell of a node that has died only here.
   for (const harm of crowded.harms.filter((one) => isNewDeath(one, first)))
