@@ -99,16 +99,20 @@ function inDoubt(
   facts: Facts,
 ): Judgement {
   const [worst] = breaches as [Doubted];
-  const excuses = worst.against.map(({ id, because }) => ({ id, kind: worst.kind, because }));
   const [own] = breaches.flatMap((breach) => {
     const summary = breach.against[0]?.summaryOf?.(breach, facts);
     return summary === undefined ? [] : { ...breach, summary };
   });
+  if (open !== undefined && (own === undefined || (open.isOfSystem && open.kind !== 'review')))
+    return judgementOf(open, open.violation, excusesOf(worst));
+  // The reader must first learn why the breach in the headline is in doubt.
   const named = own ?? worst;
-  return open !== undefined && (own === undefined || (open.isOfSystem && open.kind !== 'review'))
-    ? judgementOf(open, open.violation, excuses)
-    : judgementOf({ ...named, kind: 'review' }, named, excuses);
+  const further = excusesOf(worst).filter(({ id }) => !named.against.some((one) => one.id === id));
+  return judgementOf({ ...named, kind: 'review' }, named, [...excusesOf(named), ...further]);
 }
+
+const excusesOf = ({ against, kind }: Doubted): NonNullable<Ending['excuses']> =>
+  against.map(({ id, because }) => ({ id, kind, because }));
 
 function ask({ always, afterFailure, afterRace, afterSecondTry }: Finder, facts: Facts): Found {
   if (facts.race !== undefined) return always?.(facts) || (!facts.race.isAllowed && afterRace?.(facts));

@@ -73,6 +73,14 @@ describe('work that has failed', () => {
     ['everything but its money', { ...shipped, refund }, 'orders'],
   ])('breaks a law if it keeps %s', (_, state, table) => expect(judged(saga, state)).toBe(`orphaned ${table}`));
 
+  it.each([
+    ['inventory changed on_hand=-1', 'orphaned inventory'],
+    ['inventory changed lookups=+1', 'review'],
+    ['rate_limits changed on_hand=-1', 'review'],
+  ])('knows the stock by its table and its direction: %s', (stock, expected) =>
+    expect(judged([placed, charged, { ...held, stock }, { ...shipped, stock }], { ...undone, stock })).toBe(expected),
+  );
+
   it.each<[string, State, More?]>([
     ['only a part is refunded', { ...undone, refund: 'refunds amount_cents=100' }],
     ['the refund has failed', { ...undone, refund: `${refund} status=failed`, case: 'reconciliations why=refund' }],

@@ -52,6 +52,7 @@ export const wordLists = {
   purchase: `orders? bookings? purchases? payments? subscriptions? tickets? entitlements? memberships? enrol+ments?
     licen[cs]es? donations?`,
   part: 'items? lines? address addresses details?',
+  inventory: 'stocks? inventory inventories',
   hold: 'reservations? holds? allocations?',
   shipment: 'shipments? deliveries delivery parcels? fulfil+ments? dispatch dispatches',
   job: 'jobs? tasks? sagas? workflows?',
@@ -178,6 +179,7 @@ export const namesRepayment = (line: string): boolean => hasWord(line, 'repaymen
 export const namesRefund = (name: string): boolean => hasWord(withoutStore(name), 'refund');
 export const namesPart = (table: string): boolean => endsInWord(table, 'part');
 export const namesHold = (table: string): boolean => endsInWord(table, 'hold');
+export const namesInventory = (table: string): boolean => endsInWord(table, 'inventory');
 export const namesJob = (table: string): boolean => endsInWord(table, 'job');
 /** Unlike `webhook_deliveries`. */
 export const namesShipment = (table: string): boolean => endsInWord(table, 'shipment') && !hasWord(table, 'notice');

@@ -1,6 +1,13 @@
 /** Gives rows the roles that their names don't show: those of the accept file, and those that their path shows. */
-import { type ColumnRole, columnsBetween, type Effect, type Form, type GivenRoles } from '../model/index.ts';
-import type { Rulings } from '../policy/index.ts';
+import {
+  type ColumnRole,
+  columnsBetween,
+  type Effect,
+  type Form,
+  type GivenRoles,
+  isDifference,
+} from '../model/index.ts';
+import { namesInventory, type Rulings } from '../policy/index.ts';
 import { hasColumn, roleOfColumn } from './columns.ts';
 import { hasRole } from './rows.ts';
 
@@ -11,7 +18,10 @@ interface Usual {
   readonly path: readonly { readonly forms: readonly Form[] }[];
 }
 
-export function classify({ states, path }: Usual, { rolesOf }: Pick<Rulings, 'rolesOf'>): WithRoles {
+export function classify(
+  { states, path }: Usual,
+  { rolesOf, isNamed }: Pick<Rulings, 'rolesOf' | 'isNamed'>,
+): WithRoles {
   const learned = new Map<string, GivenRoles>();
   const withRoles: WithRoles = (rows) =>
     rows.map((row) => {
@@ -27,6 +37,11 @@ export function classify({ states, path }: Usual, { rolesOf }: Pick<Rulings, 'ro
   });
   for (const { record, state } of rows)
     if (state !== undefined) learned.set(record.table, { columns: new Map<string, ColumnRole>([[state, 'state']]) });
+  for (const row of withRoles(states.flat())) {
+    const columns = goodsIn(row, isNamed).map((column) => [column, 'stock'] as const);
+    if (columns.length > 0)
+      learned.set(row.table, { columns: new Map([...(learned.get(row.table)?.columns ?? []), ...columns]) });
+  }
 
   // The first row that a customer causes and that has a state is what the customer has come for.
   const stateful = rows.flatMap(({ record, state }) =>
@@ -36,6 +51,18 @@ export function classify({ states, path }: Usual, { rolesOf }: Pick<Rulings, 'ro
   if (purchase !== undefined && !records.some((row) => hasRole(row, 'purchase')))
     learned.set(purchase.table, { ...learned.get(purchase.table), row: 'purchase' });
   return withRoles;
+}
+
+/** In a table that is named like a stock, the numbers that a customer lowers, such as `inventory.on_hand`. */
+function goodsIn(row: Effect, isNamed: Rulings['isNamed']): readonly string[] {
+  if (row.kind !== 'rows' || row.is !== 'changed' || !namesInventory(row.table)) return [];
+  const mayBeGoods = (column: string): boolean => {
+    const role = roleOfColumn(row, column);
+    return role === 'bookkeeping' ? isNamed(`${row.table}.${column}`) : ['value', 'count', 'code'].includes(role);
+  };
+  return [...row.cells].flatMap(([column, value]) =>
+    isDifference(value) && value.startsWith('-') && mayBeGoods(column) ? column : [],
+  );
 }
 
 /** The one column that moves from word to word, if no column is a state by its name. */

@@ -67,7 +67,7 @@ it('renaming a route, a table or a column changes no harm, except by an excuse o
   const plain = { route: '/checkout', invoices: 'bills', left: 'level' } as const;
   await fc.assert(keepsItsHarm, {
     // The examples count as runs.
-    numRuns: deep ? 202 : 12,
+    numRuns: deep ? 204 : 14,
     examples: [
       [
         { ...plainShop, handOver: 'saga', mistake: 'error means declined' },
@@ -80,6 +80,14 @@ it('renaming a route, a table or a column changes no harm, except by an excuse o
       [
         { ...plainShop, mistake: 'blind retry' },
         { ...plain, left: 'version' },
+      ],
+      [
+        { ...plainShop, handOver: 'saga', mistake: 'blind retry' },
+        { ...plain, left: 'version' },
+      ],
+      [
+        { ...plainShop, handOver: 'saga', habits: ['random deposit'], mistake: 'error means declined' },
+        { ...plain, route: '/payment_intents' },
       ],
     ],
   });
