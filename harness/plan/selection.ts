@@ -106,7 +106,7 @@ export function select(trial: PlannedTrial, options: ExploreOptions, precautions
  */
 export function leftOutByName(
   trial: Names,
-  { only, skip, shard }: Pick<ExploreOptions, 'only' | 'skip' | 'shard'>,
+  { only, skip, shard, onlyComesFrom = '--only' }: Pick<ExploreOptions, 'only' | 'skip' | 'shard' | 'onlyComesFrom'>,
 ): LeftOut | undefined {
   const { name } = trial;
   const hash = Number.parseInt(
@@ -116,7 +116,7 @@ export function leftOutByName(
   const isOfShard = shard === undefined || (namesJobTrial(name) ? 0 : hash % shard.of) === shard.index - 1;
   if (!isOfShard) return { leftOutBy: 'shard', why: 'it belongs to another shard' };
   if (only.length > 0 && !only.some((pattern) => isNamed(trial, pattern) || leadsTo(trial, pattern)))
-    return byFlag('by --only');
+    return byFlag(`by ${onlyComesFrom}`);
   return skip.some((pattern) => isNamed(trial, pattern)) ? byFlag('by --skip') : undefined;
 }
 

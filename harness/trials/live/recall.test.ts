@@ -36,8 +36,9 @@ async function exploreTwice(earlier: Blueprint, shop: Blueprint, only: string[] 
     },
   };
   const first = await exploreSimulated(earlier, { only, lessons, rulings });
-  const second = await exploreSimulated(shop, { only, lessons, rulings, system });
-  return [first, { ...second, visitsToLearn }] as const;
+  const notes: string[] = [];
+  const second = await exploreSimulated(shop, { only, lessons, rulings, system, onNote: (text) => notes.push(text) });
+  return [first, { ...second, visitsToLearn, notes }] as const;
 }
 
 const hasRecalled = ({ notices }: Explored) => notices.some((text) => text.includes('was taken over'));
@@ -94,7 +95,19 @@ it.each<[string, Partial<Blueprint>, Partial<Blueprint>]>([
   const [, second] = await exploreTwice({ ...plainShop, ...before }, shop, [lostCharge]);
   const fresh = await exploreSimulated(shop, { only: [lostCharge] });
   expect(second.notices).toContainEqual(expect.stringContaining(reason));
+  expect(second.notes).toContainEqual(expect.stringMatching(`^learning all again, .*${reason}`));
   expect([hasRecalled(second), resultOf(second)]).toEqual([false, resultOf(fresh)]);
+});
+
+it('names --recheck as what leaves trials out of a recheck', async () => {
+  const earlier = await exploreSimulated(plainShop, { only: [lostCharge] });
+  const again = await exploreSimulated(plainShop, { only: [lostCharge], rechecking: { earlier, ids: [] } });
+  const reasonsIn = ({ trials }: Explored) =>
+    new Set(trials.flatMap(({ why }) => (why?.includes(' by --') ? why : [])));
+  expect([reasonsIn(earlier), reasonsIn(again)]).toEqual([
+    new Set(['left out by --only']),
+    new Set(['left out by --recheck']),
+  ]);
 });
 
 it('forgets what was masked or not compared when it learns all again', async () => {

@@ -97,8 +97,9 @@ export class Planner {
   }
 
   #choice(...unplanned: readonly Pick<PlannedTrial, 'name' | 'alias'>[]): ExploreOptions {
-    const { only, skip } = this.#options;
-    return withPartsOfNames({ ...this.#options, ...this.#masked({ only, skip }) }, [
+    const { only, skip, rechecking } = this.#options;
+    const origin = rechecking && ({ onlyComesFrom: '--recheck' } as const);
+    return withPartsOfNames({ ...this.#options, ...origin, ...this.#masked({ only, skip }) }, [
       ...unplanned,
       ...this.planned.values(),
     ]);

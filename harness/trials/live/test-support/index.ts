@@ -28,7 +28,10 @@ import { type SimulatedSystem, simulateSystem } from './system.ts';
 
 export interface Simulation
   extends Partial<ExploreOptions>,
-    Pick<ExplorerOptions, 'earlier' | 'claim' | 'isTaken' | 'change' | 'spentMs' | 'others' | 'isKnown' | 'isKnownAt'> {
+    Pick<
+      ExplorerOptions,
+      'earlier' | 'claim' | 'isTaken' | 'change' | 'spentMs' | 'others' | 'isKnown' | 'isKnownAt' | 'rechecking'
+    > {
   /** All its journeys take the same steps. */
   readonly source?: Partial<Wiring['source']>;
   readonly rulings?: Rulings;
