@@ -72,6 +72,15 @@ describe('the services of a compose file', () => {
     ).toBe(twin),
   );
 
+  it.each([
+    ['workers', 'image: node, command: x', 'image: node, command: x', 'a'],
+    ['workers of two images', 'image: node, command: x', 'image: python, command: x', undefined],
+    ['stores', 'image: redis, command: redis-server', 'image: redis, command: redis-server', undefined],
+    ['servers', 'image: any, command: x, expose: [80]', 'image: any, command: x, expose: [80]', undefined],
+  ])('are twins or not as %s without a build', (_, a, b, twin) =>
+    expect(composed(`services: { a: { ${a} }, b: { ${b} } }`).services({}).settings?.get('b')?.twinOf).toBe(twin),
+  );
+
   it('come from a file and its override, or from just the files of a list', () => {
     const beside = { 'compose.override.yml': '', 'ci.yaml': 'services: { app: { command: echo ci } }' };
     const { directory, project } = composed('services: { app: { command: echo base } }', {}, beside);

@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ServiceHost } from '../../../core/contracts/service-host.ts';
 import type { TargetNode } from '../target.ts';
 import { hostOf } from './hosts.ts';
+import { serverOf, usualPortOf } from './images/index.ts';
 import { calls } from './obstacles.ts';
 import type { Service } from './services.ts';
 
@@ -33,9 +34,14 @@ export function twinOf(
   all: readonly Service[],
   commands: Readonly<Record<string, string>>,
 ): string | undefined {
-  if (!service.given.build || all.some((other) => calls(other, service.name))) return undefined;
+  // Two servers of one image, such as two caches, have different data. A worker has a command, and listens nowhere.
+  const isWorker =
+    service.command.length > 0 &&
+    service.ports.length === 0 &&
+    (serverOf(service) ?? usualPortOf(service)) === undefined;
+  if (!(service.given.build || isWorker) || all.some((other) => calls(other, service.name))) return undefined;
   const partsOf = ({ name, command, environment, mounts, given }: Service): unknown => [
-    [command, commands[name], environment, mounts, given.build, given.working_dir],
+    [command, commands[name], environment, mounts, given.build ?? given.image, given.working_dir],
   ];
   const first = all.find((other) => isDeepStrictEqual(partsOf(other), partsOf(service)));
   return first === service ? undefined : first?.name;
