@@ -26,6 +26,8 @@ export interface LearningContext {
   onVisit?(visit: Visit, mode: RunMode): void;
   /** Gets each whole run. It may throw `Unrepeatable`. */
   onRun?(name: string, run: CleanRun, mode: RunMode): void;
+  /** Gets what has changed since the last whole run, if that is dropped after a failure. */
+  onForgotten?(changes: readonly Change[]): void;
   /** No card will be declined, so that needs no baseline. */
   readonly isForLoad?: true;
 }

@@ -7,13 +7,14 @@ import type { SimulatedSystem } from '../../trials/live/test-support/system.ts';
 
 const { horizonMs } = defaults;
 
-async function learned(shop: Partial<Blueprint>) {
+/** `failing`: the number of a visit that fails by accident. */
+async function learned(shop: Partial<Blueprint>, failing = 0) {
   const visitsMs: number[] = [];
   const system = (simulated: SimulatedSystem): SimulatedSystem => ({
     ...simulated,
-    visit(...given) {
-      visitsMs.push(simulated.clock.now() / 1e6);
-      return simulated.visit(...given);
+    async visit(...given) {
+      const number = visitsMs.push(simulated.clock.now() / 1e6);
+      return { ...(await simulated.visit(...given)), ...(number === failing && { mistake: 'an accident' }) };
     },
   });
   const { journeys, log } = await exploreSimulated({ ...plainShop, horizonMs, ...shop }, { system, only: ['none'] });
@@ -35,6 +36,19 @@ it.each([{}, { pingsEveryMs: 5000 }])('makes the baseline runs within the horizo
 it.each([2500, 3500, 5000, 12_000, 24_000])("has a customer's work that comes after %i ms", async (suggestsAfterMs) => {
   const { effects, runsAfterWatch } = await learned({ noise: ['cart'], suggestsAfterMs });
   expect([effects?.match(/suggestions/g)?.length, runsAfterWatch]).toEqual([1, 5]);
+});
+
+it.each([1700, 2000, 2500])(
+  'has work of %i ms that came only while it gave up its early runs',
+  async (suggestsAfterMs) => {
+    const { effects } = await learned({ noise: ['cart'], suggestsAfterMs, suggestsByName: true });
+    expect(effects?.match(/suggestions/g)?.length).toBe(1);
+  },
+);
+
+it('has work that came only while it recovered from a failed early run', async () => {
+  const { effects } = await learned({ noise: ['cart'], suggestsAfterMs: 1550 }, 4);
+  expect(effects?.match(/suggestions/g)?.length).toBe(1);
 });
 
 it.each([4500, 6000, 7500, 15_000])('takes a job of %i ms for no request of the customer', async (everyMs) => {

@@ -4,9 +4,10 @@
  * their time counts as watched. Otherwise the watch takes a whole horizon, and the runs are made again after it.
  */
 import { isDeepStrictEqual } from 'node:util';
+import type { Change } from '../../../checkers/effects/index.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
 import { clients } from '../../../nemesis/index.ts';
-import { Unrepeatable } from '../instance/index.ts';
+import { carriesId, rowOf, Unrepeatable } from '../instance/index.ts';
 import { baselineRuns, makeBaselineRuns, onlyReads } from './baseline.ts';
 import type { CleanRun, FaultFreeRuns, LearningContext, RunMode } from './clean-run.ts';
 import { recoverFrom } from './recovery.ts';
@@ -17,6 +18,8 @@ interface Early {
   readonly made: readonly { readonly run: CleanRun; readonly mode: RunMode }[];
   /** Absent: they have failed, or differ. */
   readonly runs?: FaultFreeRuns;
+  /** What has changed after a run that failed or differed, and before the watch. */
+  readonly forgotten: readonly Change[];
 }
 
 /** `early`: the runs of the only journey, if they count. */
@@ -24,12 +27,14 @@ export async function watchBesideRuns(
   context: LearningContext,
   warm: readonly Surveyed[],
 ): Promise<{ readonly watched: Watched; readonly early?: FaultFreeRuns }> {
-  const { instance, changeLog, scope } = context;
+  const { instance, changeLog, masks, scope } = context;
   const { activity, horizonMs } = instance.system.settler;
   const [only, second] = warm;
   const beganAt = activity.changedAt;
-  const { made, runs }: Early =
-    only && !second && isWorthTrying(context, only.warmUp) ? await runEarly(context, only) : { made: [] };
+  const { made, runs, forgotten }: Early =
+    only && !second && isWorthTrying(context, only.warmUp)
+      ? await runEarly(context, only)
+      : { made: [], forgotten: [] };
   // Work that comes sooner than the runs took may have hidden in each of them. That of the last one must show.
   const runsMs = msOf(activity.changedAt - beganAt);
   const watchedMs = runs === undefined ? 0 : Math.max(0, Math.min(runsMs, horizonMs - runsMs));
@@ -45,10 +50,27 @@ export async function watchBesideRuns(
     !isDeepStrictEqual(changeLog.noise.without(changes), changes);
   if (runs === undefined || watched.hasLateWork || all.some(hasNoise)) {
     if (made.length > 0) instance.system.lines?.forget();
-    return { watched };
+    // Late work makes runs differ, and all of it may have come before the watch began.
+    const hasLateWork =
+      watched.hasLateWork ||
+      masks.effectsOf(changeLog.noise.without(forgotten)).length > 0 ||
+      (only !== undefined && all.some((run, at) => hasWorkOf([only.warmUp, ...all.slice(0, at)], run)));
+    return { watched: { ...watched, hasLateWork } };
   }
   for (const { run, mode } of made) context.onRun?.(runs.name, run, mode);
   return { watched, early: runs };
+}
+
+/** Has something happened during `run` to a row of an earlier customer, or in the name of one? */
+function hasWorkOf(earlier: readonly CleanRun[], run: CleanRun): boolean {
+  const ids = earlier.flatMap(({ visit }) => [...visit.ids.values()]);
+  const added = earlier.flatMap(({ changes }) => changes.filter((one) => one.is === 'added' && carriesId(one)));
+  const rows = new Set(added.map(rowOf));
+  return run.changes.some((change) =>
+    change.is === 'added'
+      ? change.cells.values().some((value) => ids.some((id) => value.includes(id)))
+      : rows.has(rowOf(change)),
+  );
 }
 
 /**
@@ -81,14 +103,20 @@ async function runEarly(context: LearningContext, journey: Surveyed): Promise<Ea
       throw new Unrepeatable(`the early runs of ${journey.name} differ`);
     outlines.push(new Set());
   };
+  const forgotten: Change[] = [];
   const { onVisit: _, ...unheard } = context;
+  const own: LearningContext = { ...unheard, onRun, onForgotten: (changes) => void forgotten.push(...changes) };
   try {
-    const runs = await makeBaselineRuns({ ...unheard, onRun }, journey, false);
-    return { made, ...(outlines.length === made.length + 1 && outlines.at(-1)?.size === 0 && runs && { runs }) };
+    const runs = await makeBaselineRuns(own, journey, false);
+    return {
+      made,
+      forgotten,
+      ...(outlines.length === made.length + 1 && outlines.at(-1)?.size === 0 && runs && { runs }),
+    };
   } catch (error) {
     // If the journey is to blame, it fails again after the watch.
-    await recoverFrom(context, error);
-    return { made };
+    await recoverFrom(own, error);
+    return { made, forgotten };
   } finally {
     stop();
   }

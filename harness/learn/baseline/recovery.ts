@@ -6,10 +6,12 @@ import type { LearningContext } from './clean-run.ts';
 import { awaitCalm } from './waits.ts';
 
 /** What a failed run has left must not count as the next one's. Resolves with whether the system is fit to go on. */
-export async function forgetLastRun({ instance, changeLog }: LearningContext): Promise<boolean> {
+export async function forgetLastRun(context: LearningContext): Promise<boolean> {
+  const { instance, changeLog } = context;
   if (instance.system.standIns.mistakes.length + instance.crashes.length > 0 || (await instance.settle())) return false;
   await awaitCalm(instance, learningCalmMs.cold);
-  await changeLog.take();
+  const changes = await changeLog.take();
+  context.onForgotten?.(changes);
   return true;
 }
 

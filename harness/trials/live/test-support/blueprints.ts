@@ -149,6 +149,8 @@ export interface Blueprint {
   readonly notesRetries?: true;
   /** So long after a cart is made, a row is added that names no customer. */
   readonly suggestsAfterMs?: number;
+  /** That row names its order. */
+  readonly suggestsByName?: true;
   /** At the provider. Default: `/charges`. */
   readonly route?: string;
   /** Takes the place of the shop's services. */

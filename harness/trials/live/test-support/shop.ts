@@ -91,12 +91,13 @@ export class Service {
   /** `POST /carts`. Resolves with the status. */
   async addToCart(order: string): Promise<number> {
     await this.#clients.write(order, ['INSERT carts', (rows) => !rows.has(order) && put(rows, order, { order })]);
-    const { suggestsAfterMs } = this.#shop;
-    const suggestion: Statement = ['INSERT suggestions', (rows) => put(rows, String(this.#fresh()), { item: 'socks' })];
+    const { suggestsAfterMs, suggestsByName } = this.#shop;
+    const row = suggestsByName ? { order } : { item: 'socks' };
+    const suggestion: Statement = ['INSERT suggestions', (rows) => put(rows, String(this.#fresh()), row)];
     if (suggestsAfterMs !== undefined)
       void this.#process
         .sleep(suggestsAfterMs)
-        .then(() => this.#clients.write(undefined, suggestion))
+        .then(() => this.#clients.write(suggestsByName && order, suggestion))
         .catch(() => undefined);
     return 201;
   }
