@@ -13,4 +13,4 @@ export { endings } from './checker.ts';
 export * from './model/index.ts';
 export * from './oracle/index.ts';
 export * from './policy/index.ts';
-export { isLog, locksIn, matters, suspectsIn } from './roles/index.ts';
+export { isInOutbox, isLog, isPendingJob, locksIn, matters, suspectsIn } from './roles/index.ts';

@@ -19,8 +19,8 @@ export interface ExploreOptions extends Readonly<Partial<Record<Switch, boolean 
   readonly shard?: ResolvedConfig['shard'];
   readonly changed?: string | undefined;
   readonly only: readonly string[];
-  /** The flag that the user has typed, if that isn't `--only`. */
-  readonly onlyComesFrom?: '--recheck';
+  /** The flag that the user has typed. Default: `--only`. */
+  readonly onlyComesFrom?: '--only' | '--recheck';
   readonly skip: readonly string[];
   readonly lane?: LanePlace | undefined;
   /** The folder in which a further lane claims its trials. */

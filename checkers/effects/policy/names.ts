@@ -56,6 +56,8 @@ export const wordLists = {
   hold: 'reservations? holds? allocations?',
   shipment: 'shipments? deliveries delivery parcels? fulfil+ments? dispatch dispatches',
   job: 'jobs? tasks? sagas? workflows?',
+  queue: 'jobs? queue',
+  outbox: 'outbox',
   refund: 'refunds? revers\\w+',
   repayment: 'refund\\w* revers\\w+ vouchers? reconcil\\w+ review',
   // Responses
@@ -181,6 +183,9 @@ export const namesPart = (table: string): boolean => endsInWord(table, 'part');
 export const namesHold = (table: string): boolean => endsInWord(table, 'hold');
 export const namesInventory = (table: string): boolean => endsInWord(table, 'inventory');
 export const namesJob = (table: string): boolean => endsInWord(table, 'job');
+export const namesOutbox = (table: string): boolean => hasWord(withoutStore(table), 'outbox') && !namesLog(table);
+/** Unlike `tasks`, which are as often what people have to do. */
+export const namesQueue = (table: string): boolean => endsInWord(table, 'queue') || namesOutbox(table);
 /** Unlike `webhook_deliveries`. */
 export const namesShipment = (table: string): boolean => endsInWord(table, 'shipment') && !hasWord(table, 'notice');
 export const namesDecline = (text: string): boolean => /declined|payment[-_ /]?failed/i.test(text);
@@ -198,6 +203,8 @@ const states: Readonly<Record<StateRole, RegExp>> = {
 
 export const namesFinish = (state: string): boolean =>
   /^(?:succe(?:ss(?:ful)?|eded)|completed?|done|finished|processed|settled|issued|confirmed|ok)$/i.test(state);
+
+export const namesWaiting = (state: string): boolean => /^(?:pending|(?:en)?queued|waiting|new|unsent)$/i.test(state);
 
 export const stateNamed = (value: string): StateRole | undefined =>
   (Object.keys(states) as StateRole[]).find((state) => states[state].test(value));

@@ -7,19 +7,23 @@ import {
   isSuspectedTable,
   libraryOf,
   namesDecline,
+  namesEnd,
   namesFinish,
   namesHold,
   namesJob,
   namesMoney,
   namesNotice,
   namesOtherThanTaking,
+  namesOutbox,
   namesPart,
   namesPurchase,
   namesQuery,
+  namesQueue,
   namesRefund,
   namesRepayment,
   namesShipment,
   namesTaking,
+  namesWaiting,
   opensPaymentPage,
   stateNamed,
 } from '../policy/index.ts';
@@ -126,6 +130,20 @@ export const isFinished = (row: Row): boolean =>
 /** A message or a job that its queue has not given up. */
 export const mayStillRun = (job: Row): boolean =>
   job.kind === 'queue' && !(libraryOf(job.table) && isDeadJob({ ...job, key: '' }));
+
+/** A new row that is not meant for later, as a reminder is. */
+const isDueRow = ({ kind, is, cells }: Row): boolean =>
+  kind === 'rows' &&
+  is === 'added' &&
+  ![...cells].some(([column, value]) => /^\+\d+[smhd]$/.test(value) && !namesEnd(column));
+
+/** Its table and its state say that a worker is still to take it. */
+export const isPendingJob = (row: Row): boolean =>
+  isDueRow(row) &&
+  namesQueue(row.table) &&
+  [...row.cells].some(([column, value]) => roleOfColumn(row, column) === 'state' && namesWaiting(value));
+
+export const isInOutbox = (row: Row): boolean => isDueRow(row) && namesOutbox(row.table);
 
 /** Of a row or a response. */
 export const saysDeclined = namesDecline;

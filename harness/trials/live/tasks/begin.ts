@@ -33,6 +33,7 @@ import { repeatsOf } from './repeats.ts';
 import { obstacleToLanes, scopeOf } from './scope.ts';
 import { noticeOnUnsteadySeams, questionsOnUnsteadyWrites } from './unsteady-seams.ts';
 import { type IsChosen, questionsOnUntested } from './untested.ts';
+import { refuseSlowWork } from './waiting-work.ts';
 
 export async function learnAndPlan(lane: Lane): Promise<void> {
   const { options, instances, recorder } = lane;
@@ -98,6 +99,7 @@ async function learn(
     else recorder.notice(text);
   const isChosen: IsChosen = load?.isChosen ?? planner.isLeftIn;
   const untested = await questionsOnUntested({ ...context, journeys }, isChosen);
+  if (options.lane === undefined) await refuseSlowWork(judging, untested);
   recorder.ask([...questions, ...blind.questions, ...untested]);
 }
 

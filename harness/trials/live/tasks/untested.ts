@@ -6,6 +6,7 @@ import type { Question } from '../../../../core/evidence/exploration.ts';
 import { clients } from '../../../../nemesis/index.ts';
 import { questionOnUnreadLink, type SeenSeam } from '../../../plan/index.ts';
 import type { AttemptContext } from '../attempt/index.ts';
+import { questionOnWaitingWork, waitingTablesOf } from './waiting-work.ts';
 
 type Seen = Pick<AttemptContext, 'instance' | 'journeys' | 'rulings'>;
 
@@ -23,7 +24,13 @@ const withoutResponse = ['lost-request', 'kill-caller'];
 const atCalls = ['lost-response', ...withoutResponse];
 
 export async function questionsOnUntested(seen: Seen, isChosen: IsChosen): Promise<readonly Question[]> {
-  const gaps = [...webhooksIn(seen), ...unreadLinksIn(seen), ...statementsIn(seen), ...(await outsideCallsIn(seen))];
+  const gaps = [
+    ...webhooksIn(seen),
+    ...unreadLinksIn(seen),
+    ...statementsIn(seen),
+    ...waitingWorkIn(seen),
+    ...(await outsideCallsIn(seen)),
+  ];
   const open = gaps
     .filter(({ journey, place, failures }) =>
       failures.some((failure) => isChosen({ name: `${journey}: ${failure} ${place}` }, failure)),
@@ -71,6 +78,13 @@ const statementsIn = ({ instance, journeys }: Seen): readonly Gap[] =>
       .filter(({ states }) => states.flat().some(({ table }) => table.startsWith(`${file}/`)))
       .map((one) => ({ name, text, journey: one.name, place: name, failures: withoutResponse }));
   });
+
+const waitingWorkIn = ({ instance, journeys }: Seen): readonly Gap[] =>
+  journeys.flatMap((learned) =>
+    waitingTablesOf(learned, instance)
+      .map(questionOnWaitingWork)
+      .map((question) => ({ ...question, journey: learned.name, place: question.name, failures: atCalls })),
+  );
 
 /** A `check` may judge what such a service keeps, but it makes no call fail. Nothing shows whose calls they are. */
 async function outsideCallsIn({ instance, journeys }: Seen): Promise<readonly Gap[]> {

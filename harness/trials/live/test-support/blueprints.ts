@@ -92,6 +92,8 @@ export const mistakes: Readonly<Record<Mistake, MistakeRow>> = rows;
 export interface Blueprint {
   readonly cleanUp?: CleanUp;
   readonly pingsEveryMs?: number;
+  /** Between two runs of the relay of an outbox. */
+  readonly relayMs?: number;
   readonly handOver: HandOver;
   /** What must happen once for each order: a call of the provider, or a row. A saga always charges. */
   readonly effect: 'charge' | 'invoice';

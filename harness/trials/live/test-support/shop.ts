@@ -77,7 +77,8 @@ export class Service {
       const sample: Statement = ['INSERT statistics', (rows) => put(rows, String(this.#fresh()), { load: 1 })];
       this.#every(1900, () => this.#clients.write(undefined, sample));
     }
-    if (handOver === 'outbox') this.#every(noise.includes('slow relay') ? 3400 : 500, () => this.#relay());
+    if (handOver === 'outbox')
+      this.#every(this.#shop.relayMs ?? (noise.includes('slow relay') ? 3400 : 500), () => this.#relay());
     else if (handOver !== 'timer' && !this.#has('no recovery'))
       this.#every(this.#shop.sweepMs ?? 500, async () => {
         const isLocked = this.#time.nowMs() < (lockEnds.get(this.#time) ?? 0);

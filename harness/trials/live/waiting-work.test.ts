@@ -1,0 +1,40 @@
+/** Work that no worker takes within the horizon. All times are those of a default run. */
+import { expect, it } from 'vitest';
+import { questionsOf } from '../../../core/evidence/exploration.ts';
+import { defaults } from '../../config/index.ts';
+import { type Blueprint, plainShop } from './test-support/blueprints.ts';
+import { exploreSimulated, madeIn, type Simulation, teamRulings } from './test-support/index.ts';
+import { simulatedLoad } from './test-support/load.ts';
+
+const { horizonMs, timersMs } = defaults;
+const relaying: Blueprint = { ...plainShop, horizonMs, handOver: 'outbox', mistake: 'fresh key' };
+
+const run = (relayMs: number, more: Simulation = {}) =>
+  exploreSimulated({ ...relaying, relayMs }, { timersMs, load: simulatedLoad({ groupSize: 6, seed: 1 }), ...more });
+
+it('is not valid if the relay of an outbox never runs', async () => {
+  const explored = await run(3_600_000);
+  expect([explored.verdict, questionsOf(explored).map(({ name }) => name)]).toEqual(['unknown', ['work:outbox']]);
+});
+
+it('stops before its first fault if that relay comes after the horizon', async () => {
+  const explored = await run(60_000);
+  expect([explored.verdict, madeIn(explored)]).toEqual(['unknown', []]);
+  expect(explored.summary).toContain('a job takes the rows of outbox only after the horizon of 25');
+});
+
+it('finds its bug with the horizon that it advises', async () => {
+  const shop = { ...relaying, relayMs: 60_000, horizonMs: 70_000 };
+  const { verdict, summary } = await exploreSimulated(shop, { only: ['>pay.example'] });
+  expect(verdict, summary).toBe('invalid');
+});
+
+it('neither asks nor waits once the team has said that no worker should come', async () => {
+  const isIgnored = (name: string): boolean => name === 'work:outbox' || teamRulings.isIgnored(name);
+  const notes: string[] = [];
+  const { verdict, summary } = await run(3_600_000, {
+    rulings: { ...teamRulings, isIgnored },
+    onNote: (text) => notes.push(text),
+  });
+  expect([verdict, notes.filter((text) => text.includes('outbox'))], summary).toEqual(['valid', []]);
+});
