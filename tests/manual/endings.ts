@@ -65,7 +65,8 @@ const usualNames: Readonly<Record<RowRole, string>> = {
 const usualColumns: Readonly<Record<keyof typeof columnRoles, string>> = {
   amount: '`amount`, `cents`, `total`',
   balance: '`balance`, `credit`',
-  stock: '`stock`, `quantity`, `available`, `left`, or a number that falls in a table such as `inventory`',
+  stock:
+    '`stock`, `quantity`, `available`, `left`, or the one number that falls in a table whose name ends in `stock` or `inventory`',
   count: '`count`, `points`, `value`',
   state: '`status`, `state`, or the one column that moves from word to word',
   code: '`kind`, `type`, `code`',

@@ -76,6 +76,7 @@ describe('work that has failed', () => {
   it.each([
     ['inventory changed on_hand=-1', 'orphaned inventory'],
     ['inventory changed lookups=+1', 'review'],
+    ['inventory changed on_hand=-1 picks_until_recount=-1', 'review'],
     ['rate_limits changed on_hand=-1', 'review'],
   ])('knows the stock by its table and its direction: %s', (stock, expected) =>
     expect(judged([placed, charged, { ...held, stock }, { ...shipped, stock }], { ...undone, stock })).toBe(expected),

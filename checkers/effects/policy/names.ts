@@ -184,7 +184,7 @@ export const namesHold = (table: string): boolean => endsInWord(table, 'hold');
 export const namesInventory = (table: string): boolean => endsInWord(table, 'inventory');
 export const namesJob = (table: string): boolean => endsInWord(table, 'job');
 export const namesOutbox = (table: string): boolean => hasWord(withoutStore(table), 'outbox') && !namesLog(table);
-/** Unlike `tasks`, which are as often what people have to do. */
+/** Its rows are work for a program. Those of `tasks` are as often work for people. */
 export const namesQueue = (table: string): boolean => endsInWord(table, 'queue') || namesOutbox(table);
 /** Unlike `webhook_deliveries`. */
 export const namesShipment = (table: string): boolean => endsInWord(table, 'shipment') && !hasWord(table, 'notice');

@@ -1,12 +1,5 @@
 /** Gives rows the roles that their names don't show: those of the accept file, and those that their path shows. */
-import {
-  type ColumnRole,
-  columnsBetween,
-  type Effect,
-  type Form,
-  type GivenRoles,
-  isDifference,
-} from '../model/index.ts';
+import { type ColumnRole, columnsBetween, type Effect, type Form, type GivenRoles } from '../model/index.ts';
 import { namesInventory, type Rulings } from '../policy/index.ts';
 import { hasColumn, roleOfColumn } from './columns.ts';
 import { hasRole } from './rows.ts';
@@ -38,9 +31,9 @@ export function classify(
   for (const { record, state } of rows)
     if (state !== undefined) learned.set(record.table, { columns: new Map<string, ColumnRole>([[state, 'state']]) });
   for (const row of withRoles(states.flat())) {
-    const columns = goodsIn(row, isNamed).map((column) => [column, 'stock'] as const);
-    if (columns.length > 0)
-      learned.set(row.table, { columns: new Map([...(learned.get(row.table)?.columns ?? []), ...columns]) });
+    const goods = goodsIn(row, isNamed);
+    if (goods !== undefined)
+      learned.set(row.table, { columns: new Map(learned.get(row.table)?.columns).set(goods, 'stock') });
   }
 
   // The first row that a customer causes and that has a state is what the customer has come for.
@@ -53,16 +46,14 @@ export function classify(
   return withRoles;
 }
 
-/** In a table that is named like a stock, the numbers that a customer lowers, such as `inventory.on_hand`. */
-function goodsIn(row: Effect, isNamed: Rulings['isNamed']): readonly string[] {
-  if (row.kind !== 'rows' || row.is !== 'changed' || !namesInventory(row.table)) return [];
-  const mayBeGoods = (column: string): boolean => {
-    const role = roleOfColumn(row, column);
-    return role === 'bookkeeping' ? isNamed(`${row.table}.${column}`) : ['value', 'count', 'code'].includes(role);
-  };
-  return [...row.cells].flatMap(([column, value]) =>
-    isDifference(value) && value.startsWith('-') && mayBeGoods(column) ? column : [],
-  );
+/** In a table that is named like a stock, the one count that a customer lowers, such as `inventory.on_hand`. */
+function goodsIn(row: Effect, isNamed: Rulings['isNamed']): string | undefined {
+  if (row.kind !== 'rows' || row.is !== 'changed' || !namesInventory(row.table)) return undefined;
+  const [column, other] = [...row.cells].flatMap(([name, value]) => (/^-\d+$/.test(value) ? name : []));
+  if (column === undefined || other !== undefined || hasColumn(row, 'stock')) return undefined;
+  const role = roleOfColumn(row, column);
+  const fits = role === 'bookkeeping' ? isNamed(`${row.table}.${column}`) : ['value', 'count', 'code'].includes(role);
+  return fits ? column : undefined;
 }
 
 /** The one column that moves from word to word, if no column is a state by its name. */

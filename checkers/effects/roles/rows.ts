@@ -131,19 +131,21 @@ export const isFinished = (row: Row): boolean =>
 export const mayStillRun = (job: Row): boolean =>
   job.kind === 'queue' && !(libraryOf(job.table) && isDeadJob({ ...job, key: '' }));
 
-/** A new row that is not meant for later, as a reminder is. */
+/** A new row without a time that lies hours or days ahead, as that of a reminder does. */
 const isDueRow = ({ kind, is, cells }: Row): boolean =>
   kind === 'rows' &&
   is === 'added' &&
-  ![...cells].some(([column, value]) => /^\+\d+[smhd]$/.test(value) && !namesEnd(column));
+  ![...cells].some(([column, value]) => /^\+\d+[hd]$/.test(value) && !namesEnd(column));
 
 /** Its table and its state say that a worker is still to take it. */
 export const isPendingJob = (row: Row): boolean =>
-  isDueRow(row) &&
-  namesQueue(row.table) &&
-  [...row.cells].some(([column, value]) => roleOfColumn(row, column) === 'state' && namesWaiting(value));
+  isDueRow(row) && namesQueue(row.table) && statesOf(row).some(namesWaiting);
 
-export const isInOutbox = (row: Row): boolean => isDueRow(row) && namesOutbox(row.table);
+/** It has no state that could tell whether it was sent. */
+export const isInOutbox = (row: Row): boolean => isDueRow(row) && namesOutbox(row.table) && statesOf(row).length === 0;
+
+const statesOf = (row: Row): readonly string[] =>
+  [...row.cells].flatMap(([column, value]) => (roleOfColumn(row, column) === 'state' ? value : []));
 
 /** Of a row or a response. */
 export const saysDeclined = namesDecline;

@@ -18,7 +18,7 @@ interface Early {
   readonly made: readonly { readonly run: CleanRun; readonly mode: RunMode }[];
   /** Absent: they have failed, or differ. */
   readonly runs?: FaultFreeRuns;
-  /** What has changed after a run that failed or differed, and before the watch. */
+  /** What has changed since the last whole run, and before the watch. It has the rows of a failed run too. */
   readonly forgotten: readonly Change[];
 }
 

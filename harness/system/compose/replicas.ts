@@ -34,7 +34,7 @@ export function twinOf(
   all: readonly Service[],
   commands: Readonly<Record<string, string>>,
 ): string | undefined {
-  // Two servers of one image, such as two caches, have different data. A worker has a command, and listens nowhere.
+  // Two servers of one image, such as two caches, have different data. A worker has a command, and declares no port.
   const isWorker =
     service.command.length > 0 &&
     service.ports.length === 0 &&

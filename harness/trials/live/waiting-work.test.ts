@@ -2,12 +2,15 @@
 import { expect, it } from 'vitest';
 import { questionsOf } from '../../../core/evidence/exploration.ts';
 import { defaults } from '../../config/index.ts';
+import { allRows } from '../../system/index.ts';
 import { type Blueprint, plainShop } from './test-support/blueprints.ts';
 import { exploreSimulated, madeIn, type Simulation, teamRulings } from './test-support/index.ts';
 import { simulatedLoad } from './test-support/load.ts';
 
 const { horizonMs, timersMs } = defaults;
 const relaying: Blueprint = { ...plainShop, horizonMs, handOver: 'outbox', mistake: 'fresh key' };
+
+const inMinutes = (minutes: number): string => new Date(Date.now() + 60_000 * minutes).toISOString();
 
 const run = (relayMs: number, more: Simulation = {}) =>
   exploreSimulated({ ...relaying, relayMs }, { timersMs, load: simulatedLoad({ groupSize: 6, seed: 1 }), ...more });
@@ -21,6 +24,26 @@ it('stops before its first fault if that relay comes after the horizon', async (
   const explored = await run(60_000);
   expect([explored.verdict, madeIn(explored)]).toEqual(['unknown', []]);
   expect(explored.summary).toContain('a job takes the rows of outbox only after the horizon of 25');
+  expect(questionsOf(explored).map(({ name }) => name)).toEqual(['work:outbox']);
+});
+
+it.each([
+  ['a pending job', { status: 'pending' }, ['work:mail_jobs']],
+  ['one that expires', { status: 'pending', expires_at: inMinutes(30) }, ['work:mail_jobs']],
+  ['a reminder', { status: 'pending', run_at: inMinutes(30) }, []],
+  ['a finished job', { status: 'sent' }, []],
+])('with %s for each order, it asks as it should', async (_, job, expected) => {
+  const system: Simulation['system'] = (simulated) => {
+    async function read() {
+      const { tables, ...rest } = await simulated.state.read();
+      const orders = tables.flatMap((table) => (table.name === 'orders' ? [...allRows(table)] : []));
+      const rows = new Map(orders.map(([key, { order }]) => [key, { order, ...job }]));
+      return { ...rest, tables: [...tables, { name: 'mail_jobs', kind: 'rows', rows } as const] };
+    }
+    return { ...simulated, state: { ...simulated.state, read } };
+  };
+  const explored = await exploreSimulated(plainShop, { system, skip: ['>db', 'race', 'client>'] });
+  expect(questionsOf(explored).flatMap(({ name }) => (name.startsWith('work:') ? name : []))).toEqual(expected);
 });
 
 it('finds its bug with the horizon that it advises', async () => {

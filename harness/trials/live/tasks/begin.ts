@@ -99,8 +99,8 @@ async function learn(
     else recorder.notice(text);
   const isChosen: IsChosen = load?.isChosen ?? planner.isLeftIn;
   const untested = await questionsOnUntested({ ...context, journeys }, isChosen);
-  if (options.lane === undefined) await refuseSlowWork(judging, untested);
   recorder.ask([...questions, ...blind.questions, ...untested]);
+  await refuseSlowWork(judging, untested);
 }
 
 function plan(lane: Lane, context: AttemptContext, scope: Scope): void {

@@ -8,7 +8,7 @@ import { questionOnUnreadLink, type SeenSeam } from '../../../plan/index.ts';
 import type { AttemptContext } from '../attempt/index.ts';
 import { questionOnWaitingWork, waitingTablesOf } from './waiting-work.ts';
 
-type Seen = Pick<AttemptContext, 'instance' | 'journeys' | 'rulings'>;
+type Seen = Pick<AttemptContext, 'instance' | 'journeys' | 'rulings' | 'changeLog'>;
 
 /** Would the flags let a trial of this name and failure run, if there were one? */
 export type IsChosen = (trial: { readonly name: string; readonly alias?: string }, failure: string) => boolean;
@@ -79,9 +79,9 @@ const statementsIn = ({ instance, journeys }: Seen): readonly Gap[] =>
       .map((one) => ({ name, text, journey: one.name, place: name, failures: withoutResponse }));
   });
 
-const waitingWorkIn = ({ instance, journeys }: Seen): readonly Gap[] =>
-  journeys.flatMap((learned) =>
-    waitingTablesOf(learned, instance)
+const waitingWorkIn = (seen: Seen): readonly Gap[] =>
+  seen.journeys.flatMap((learned) =>
+    waitingTablesOf(learned, seen)
       .map(questionOnWaitingWork)
       .map((question) => ({ ...question, journey: learned.name, place: question.name, failures: atCalls })),
   );

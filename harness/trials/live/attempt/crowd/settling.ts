@@ -135,6 +135,7 @@ export class CrowdSettling {
     return left.length !== openIn(look).length;
   }
 
+  /** See `awaits` of `CrowdAttempt`. */
   #awaitHarms(look: CrowdLook, beganMs: number): Promise<boolean> {
     const isAnyToCome = ({ customers, ofAll }: CrowdLook): boolean => {
       const seen = [...customers, ...ofAll].flatMap(({ finding }) => (finding ? sortOf(finding) : []));
@@ -143,7 +144,7 @@ export class CrowdSettling {
     return this.#watch(look, beganMs, isAnyToCome, 'waiting for a late effect');
   }
 
-  /** While `isDue`, but no longer than the system's timers take. Resolves with whether it has waited at all. */
+  /** While `isDue`, but no longer than the system's timers take. Resolves with `false` if no wait is called for. */
   async #watch(look: CrowdLook, beganMs: number, isDue: (now: CrowdLook) => boolean, why: string): Promise<boolean> {
     const { instance, recorder } = this.#context;
     const { clock, signal, settler } = instance.system;

@@ -47,20 +47,20 @@ export async function* repeatCrowd(lane: Lane, number: number): Task {
   const isRepaired = (harm: Harm): boolean => grave.includes(harm) && !again.includes(harm) && mayBeRepaired(harm);
   const isDue = (made: number): boolean =>
     grave.some((harm) => !again.includes(harm) && !(made > 0 && isRepaired(harm)));
-  let awaited: readonly Harm[] = [];
+  /** What the last repetition that showed a harm has waited for. Its twin must wait as long. */
+  let watched: readonly Harm[] = [];
   for (let made = 0; made < repeatsMax && isDue(made); made += 1) {
     // A double may be the work of a slow sweeper, which happened to run during the first crowd. If that has changed
     // the rows of a trial too, the trial's repetition will name the fault more exactly.
-    if (made > 0 && spoiltLaterIn(log) === undefined)
-      awaited = grave.filter((harm) => harm.ending.kind === 'doubled' && !again.includes(harm));
-    again = [...new Set([...again, ...(yield* recurringWith(lane, first, first.faults, grave, awaited))])];
+    const mayBeLate = made > 0 && spoiltLaterIn(log) === undefined;
+    const awaited = grave.filter((harm) => mayBeLate && harm.ending.kind === 'doubled' && !again.includes(harm));
+    const recurred = yield* recurringWith(lane, first, first.faults, grave, awaited);
+    if (recurred.some((harm) => !again.includes(harm))) watched = awaited;
+    again = [...new Set([...again, ...recurred])];
   }
-  const late = awaited.filter((harm) => again.includes(harm));
-  const withoutFaults = again.length === 0 ? [] : yield* recurringWith(lane, first, [], again, late);
+  const withoutFaults = again.length === 0 ? [] : yield* recurringWith(lane, first, [], again, watched);
   const confirmed = again.filter((harm) => !withoutFaults.includes(harm));
-  // Each half would need that long wait again.
-  const mayHalve = confirmed.length > 0 && !late.some((harm) => confirmed.includes(harm));
-  const needed = mayHalve ? yield* halved(lane, first, confirmed) : first.faults;
+  const needed = confirmed.length === 0 ? [] : yield* halved(lane, first, confirmed);
 
   const where = lane.instances.options.canReset ? 'on a fresh copy' : 'on the same system';
   const proof = { isConfirmed: true, confirmedBy: `it came again ${where}, and not in a twin without faults` };
