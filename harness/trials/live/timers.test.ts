@@ -192,6 +192,14 @@ describe('the last watch', () => {
     expect(invalidIn(await run({ ...doubling, sweepMs: 89_000 }, { load, failFast: true }))).toEqual(['doubled']);
   });
 
+  it.each([
+    ['unfinished', 57_000, 292, false],
+    ['served', 59_000, 599, true],
+  ])("finds the double of a storm's %s customer, if no trial shows it", async (_, sweepMs, seed, failFast) => {
+    const load = simulatedLoad({ groupSize: 6, seed, stormAt: 'pay.example' });
+    expect(invalidIn(await run({ ...doubling, sweepMs }, { load, failFast }))).toEqual(['doubled']);
+  });
+
   it('takes what is left of the period, and nothing more if that is short', async () => {
     const lastMs = async (sweepMs: number): Promise<number> => {
       const found = await run({ ...plainShop, horizonMs, sweepMs }, afterRounds(3));

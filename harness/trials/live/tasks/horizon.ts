@@ -36,6 +36,7 @@ export async function* awaitHorizon(lane: Lane): Task {
   const busy = await context.instance.settle();
   if (busy?.kind === 'node-down') recorder.doubt(`in the end, a service was down: ${busy.text}`, 'any trial');
   await readLateChanges(context);
+  await lane.unserved.afterWatch(lane);
   await recordLateEnds(context);
   const broken = await allBrokenSince(context, context.changeLog.first);
   yield* checkAgain(lane, context);

@@ -1,7 +1,7 @@
 /**
  * Only a seen repair is a repair. A repetition shows that the system can repair an absence, but not that it has done so
  * for the customer who had it first: a retry may be forgotten only once. So those customers are looked at again, while
- * their copy of the system is still there.
+ * their copy of the system is still there. Such a look also finds late work that has come twice.
  */
 import { isOpen, type JudgedEnding } from '../../../../checkers/effects/index.ts';
 import { isAbsence, wouldBeInvalid } from '../../../../core/evidence/exploration.ts';
@@ -18,7 +18,14 @@ import {
   sortOf,
   suspectsIn,
 } from '../../verdict/index.ts';
-import { type AttemptContext, type CrowdLook, type Instances, readLateChanges, seeTimers } from '../attempt/index.ts';
+import {
+  type AttemptContext,
+  type CrowdLook,
+  type Instances,
+  type JudgedCustomer,
+  readLateChanges,
+  seeTimers,
+} from '../attempt/index.ts';
 import type { OtherLanes, Recorder } from '../record/index.ts';
 
 /** What this needs of the lane that owns it. */
@@ -42,6 +49,8 @@ interface LeftCrowd {
   readonly customers: ReadonlyMap<string, Waiting>;
   /** Absent: its copy is gone. */
   judgeNow: (() => CrowdLook) | undefined;
+  /** Gets the customers whose late work has come twice. Absent: it has, or their trials are made alone anyway. */
+  onDoubled: ((look: CrowdLook) => Promise<void>) | undefined;
 }
 
 export class Unserved {
@@ -53,7 +62,12 @@ export class Unserved {
   readonly #passedOver = new Set<number>();
 
   /** A storm or a soak has itself waited for what would make the run invalid. */
-  addCrowd(number: number, purpose: Fact<'crowded'>['purpose'], look: CrowdLook, judgeNow: () => CrowdLook): void {
+  addCrowd(
+    number: number,
+    purpose: Fact<'crowded'>['purpose'],
+    look: CrowdLook,
+    later: Omit<LeftCrowd, 'customers'>,
+  ): void {
     const waiting = look.customers.flatMap(({ customer: { key }, finding }) =>
       isOpen(finding) &&
       isAbsence(finding) &&
@@ -62,7 +76,8 @@ export class Unserved {
         ? [[key, { finding, isServed: false }] as const]
         : [],
     );
-    if (waiting.length > 0) this.#crowds.set(number, { customers: new Map(waiting), judgeNow });
+    const onDoubled = look.customers.some(isDoubled) ? undefined : later.onDoubled;
+    if (waiting.length > 0 || onDoubled) this.#crowds.set(number, { ...later, customers: new Map(waiting), onDoubled });
   }
 
   /** Have all customers of this crowd who had this harm been seen with their effects since? */
@@ -112,11 +127,20 @@ export class Unserved {
       await this.beforeKills(lane);
     if (waitingIn(this.#present).length > 0 && (await this.#look(lane)))
       await this.#outlast(lane, () => newAmong(lane, waitingIn(this.#present)));
-    for (const crowd of this.#present) crowd.judgeNow = undefined;
+    for (const crowd of this.#crowds.values()) crowd.judgeNow = undefined;
+  }
+
+  /**
+   * The last watch has given the system's timers their time. They may have changed the rows of served customers too.
+   */
+  async afterWatch(lane: Lane): Promise<void> {
+    const hasChanged = entriesOf(lane.recorder.log, 'late').some(({ isOfCrowd }) => isOfCrowd);
+    if (!(hasChanged || waitingIn(this.#present).length > 0) || !(await this.#look(lane))) return;
+    for (const crowd of hasChanged ? this.#crowds.values() : []) if (crowd.onDoubled) await judgeAgain(crowd);
   }
 
   get #present(): readonly LeftCrowd[] {
-    return [...this.#crowds.values()].filter(({ judgeNow }) => judgeNow !== undefined);
+    return [...this.#crowds.values()].filter(({ judgeNow, customers }) => judgeNow !== undefined && customers.size > 0);
   }
 
   /** Resolves with `false` if the system is in no state for it. */
@@ -124,9 +148,7 @@ export class Unserved {
     const context = instances.isOpen ? await instances.open() : undefined;
     if (!context?.instance.isWhole) return false;
     await readLateChanges(context);
-    for (const crowd of this.#present.filter((one) => waitingIn([one]).length > 0))
-      for (const { customer, finding } of crowd.judgeNow?.().customers ?? [])
-        if (!isOpen(finding)) Object.assign(crowd.customers.get(customer.key) ?? {}, { isServed: true });
+    for (const crowd of this.#present.filter((one) => waitingIn([one]).length > 0)) await judgeAgain(crowd);
     return true;
   }
 
@@ -154,6 +176,20 @@ export class Unserved {
     for (const finding of left) context.outwaited.add(`unserved ${sortOf(finding)}`);
     return left.length > 0;
   }
+}
+
+const isDoubled = ({ finding }: JudgedCustomer): boolean => isOpen(finding) && finding.kind === 'doubled';
+
+async function judgeAgain(crowd: LeftCrowd): Promise<void> {
+  const { customers, judgeNow, onDoubled } = crowd;
+  const look = judgeNow?.();
+  for (const { customer, finding } of look?.customers ?? [])
+    if (!isOpen(finding)) Object.assign(customers.get(customer.key) ?? {}, { isServed: true });
+  // If work was still due, its changes don't count as late, so nothing else would see it come twice.
+  const doubled = look?.customers.filter(isDoubled) ?? [];
+  if (look === undefined || doubled.length === 0) return;
+  crowd.onDoubled = undefined;
+  await onDoubled?.({ ...look, customers: doubled, ofAll: [] });
 }
 
 const waitingIn = (crowds: readonly LeftCrowd[]): readonly Waiting['finding'][] =>

@@ -21,7 +21,7 @@ import type { Assessed, AttemptContext } from '../types.ts';
 import { waitingJobsIn } from '../waiting-jobs.ts';
 import { Advance } from './advance.ts';
 import type { Crowd } from './crowd.ts';
-import { groupOf } from './effects/index.ts';
+import { groupOf, type Observed } from './effects/index.ts';
 import { CrowdJudge, type CrowdLook } from './judge.ts';
 import type { CrowdAttempt, Crowding } from './types.ts';
 
@@ -111,9 +111,12 @@ export class CrowdSettling {
     return () => this.#judgeAt(latest, crashes);
   }
 
-  /** See `CrowdOutcome`. By now, the change log takes the crowd's own rows for those of an earlier attempt. */
+  /**
+   * See `CrowdOutcome`. By now, the change log takes the crowd's own rows for those of an earlier attempt. And the rows
+   * of later customers must not pass for a table that grows by itself.
+   */
   judgeNow(): CrowdLook {
-    return this.#judgeAt(this.#context.changeLog.latest, [], () => false);
+    return this.#judgeAt(this.#context.changeLog.latest, [], () => false, { growing: [] });
   }
 
   /** All customers share this wait. Resolves with whether any absence has changed. See `verdict/absences.ts`. */
@@ -281,7 +284,12 @@ export class CrowdSettling {
     return this.#judgeAt(changeLog.latest, instance.crashes);
   }
 
-  #judgeAt(snapshot: Snapshot, crashes: readonly Crash[], isLate = this.#isLate): CrowdLook {
+  #judgeAt(
+    snapshot: Snapshot,
+    crashes: readonly Crash[],
+    isLate = this.#isLate,
+    facts: Partial<Observed['crowd']> = {},
+  ): CrowdLook {
     const { instance, changeLog, rulings } = this.#context;
     const { state, ends } = instance.system;
     const { hasFaults, purpose } = this.#attempt;
@@ -314,7 +322,7 @@ export class CrowdSettling {
         .find((role) => (state.survives.get(role) ?? 'a kill') !== 'a kill'),
       // Nothing tells whether a fault of a load has hit the sender just after the email. A trial alone does.
       mayRepeatMail: hasFaults && purpose !== 'group',
-      crowd: isTooLarge || !instance.isWhole ? { isPartlyUnseen: true } : {},
+      crowd: { ...facts, ...((isTooLarge || !instance.isWhole) && { isPartlyUnseen: true }) },
       of: (key) => ({
         failedCheck: this.#checks.get(key),
         crowd: { ...(this.#aged.has(key) && { isAged: true }), ...(this.#atWork.has(key) && { isAtWork: true }) },

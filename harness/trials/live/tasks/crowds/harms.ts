@@ -43,6 +43,8 @@ export interface Crowded extends Omit<CrowdOutcome, 'judge'> {
   readonly isWell: boolean;
   /** The same stores, once more is left out. */
   lookAgain(): Promise<Pick<Crowded, 'look' | 'harms'>>;
+  /** Of a later look at some of its customers. */
+  harmsOf(look: CrowdLook): Promise<readonly Harm[]>;
 }
 
 /** `trial`: the name under which its harms and crashes are kept, unless a customer has a trial of its own. */
@@ -69,7 +71,9 @@ export async function* makeAndLook(lane: Lane, attempt: CrowdAttempt, trial: str
     for (const one of [...look.customers, ...look.ofAll]) lane.recorder.noticeTraces(one);
     return { look, harms: await harmsIn(lane, outcome, look, trial, outage) };
   };
-  return { ...outcome, ...(await lookAgain()), lookAgain, isWell: outage === undefined && context.instance.isWhole };
+  const harmsOf: Crowded['harmsOf'] = (look) => harmsIn(lane, outcome, look, trial, undefined);
+  const isWell = outage === undefined && context.instance.isWhole;
+  return { ...outcome, ...(await lookAgain()), lookAgain, harmsOf, isWell };
 }
 
 /** `strays`: what the crowd has changed that no customer explains. A fence is among those after a takeover. */
@@ -149,7 +153,7 @@ async function harmsIn(
 export function recordCrowd(
   { recorder, unserved }: Lane,
   purpose: Fact<'crowded'>['purpose'],
-  { crowd, look, faults, isWell, judgeNow }: Crowded,
+  { crowd, look, faults, isWell, judgeNow, harmsOf }: Crowded,
   { trials = [], inDoubt = [], harms = [] }: Partial<Fact<'crowded'>> = {},
 ): void {
   const customers = look.customers.map(({ customer: { key, journey, from, to, outcome } }) => ({
@@ -157,8 +161,11 @@ export function recordCrowd(
     ...defined({ lastWriteAt: crowd.lastSeenAt.get(key) }),
   }));
   const hits = faults.flatMap(({ id, name, failure, missed }) => (missed === undefined ? { id, name, failure } : []));
-  if (trials.length > 0 && isWell)
-    unserved.addCrowd(entriesOf(recorder.log, 'crowded').length, purpose, look, judgeNow);
+  // An entry of its own, so that the crowd is repeated for these harms too.
+  const recordLater = async (now: CrowdLook): Promise<void> =>
+    recorder.add({ is: 'crowded', purpose, customers: [], trials, inDoubt, harms: await harmsOf(now), faults: hits });
+  const later = { judgeNow, onDoubled: purpose === 'group' ? undefined : recordLater };
+  if (trials.length > 0 && isWell) unserved.addCrowd(entriesOf(recorder.log, 'crowded').length, purpose, look, later);
   recorder.add({ is: 'crowded', purpose, customers, trials, inDoubt, harms, faults: hits });
 }
 
