@@ -49,8 +49,10 @@ interface LeftCrowd {
   readonly customers: ReadonlyMap<string, Waiting>;
   /** Absent: its copy is gone. */
   judgeNow: (() => CrowdLook) | undefined;
-  /** Gets the customers whose late work has come twice. Absent: it has, or their trials are made alone anyway. */
-  onDoubled: ((look: CrowdLook) => Promise<void>) | undefined;
+  /** Gets the customers whose late work has come twice. Absent: their trials are made alone anyway. */
+  readonly onDoubled: ((look: CrowdLook) => Promise<void>) | undefined;
+  /** The ids of the doubles that the log has already. One that is known must not hide another. */
+  readonly doubles: Set<string>;
 }
 
 export class Unserved {
@@ -66,7 +68,7 @@ export class Unserved {
     number: number,
     purpose: Fact<'crowded'>['purpose'],
     look: CrowdLook,
-    later: Omit<LeftCrowd, 'customers'>,
+    later: Pick<LeftCrowd, 'judgeNow' | 'onDoubled'>,
   ): void {
     const waiting = look.customers.flatMap(({ customer: { key }, finding }) =>
       isOpen(finding) &&
@@ -76,8 +78,9 @@ export class Unserved {
         ? [[key, { finding, isServed: false }] as const]
         : [],
     );
-    const onDoubled = look.customers.some(isDoubled) ? undefined : later.onDoubled;
-    if (waiting.length > 0 || onDoubled) this.#crowds.set(number, { ...later, customers: new Map(waiting), onDoubled });
+    const doubles = new Set(look.customers.flatMap((one) => doubleOf(one) ?? []));
+    if (waiting.length > 0 || later.onDoubled)
+      this.#crowds.set(number, { ...later, customers: new Map(waiting), doubles });
   }
 
   /** Have all customers of this crowd who had this harm been seen with their effects since? */
@@ -178,17 +181,21 @@ export class Unserved {
   }
 }
 
-const isDoubled = ({ finding }: JudgedCustomer): boolean => isOpen(finding) && finding.kind === 'doubled';
+/** The id of its ending, if that is a double. With an excuse, it is still to review. */
+const doubleOf = ({ finding }: JudgedCustomer): string | undefined =>
+  isOpen(finding) && [finding, ...(finding.excuses ?? [])].some(({ kind }) => kind === 'doubled')
+    ? finding.id
+    : undefined;
 
-async function judgeAgain(crowd: LeftCrowd): Promise<void> {
-  const { customers, judgeNow, onDoubled } = crowd;
+async function judgeAgain({ customers, judgeNow, onDoubled, doubles }: LeftCrowd): Promise<void> {
   const look = judgeNow?.();
   for (const { customer, finding } of look?.customers ?? [])
     if (!isOpen(finding)) Object.assign(customers.get(customer.key) ?? {}, { isServed: true });
   // If work was still due, its changes don't count as late, so nothing else would see it come twice.
-  const doubled = look?.customers.filter(isDoubled) ?? [];
+  const isNew = (id: string | undefined): boolean => id !== undefined && !doubles.has(id);
+  const doubled = look?.customers.filter((one) => isNew(doubleOf(one))) ?? [];
   if (look === undefined || doubled.length === 0) return;
-  crowd.onDoubled = undefined;
+  for (const id of doubled.flatMap((one) => doubleOf(one) ?? [])) doubles.add(id);
   await onDoubled?.({ ...look, customers: doubled, ofAll: [] });
 }
 
