@@ -1,5 +1,6 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { followProcesses, startCpuMeter } from './cpu-meter.ts';
@@ -25,11 +26,13 @@ describe.runIf(process.platform === 'linux')('the CPU meter', () => {
   it("tells its own nodes from those of another lane, and from the machine's", async () => {
     const runId = randomUUID();
     const children = [runId, randomUUID()].map((id) =>
-      spawn('sleep', ['60'], { env: { ...process.env, [runIdVariable]: id } }),
+      spawn('sh', ['-c', 'echo; read -r _'], { env: { ...process.env, [runIdVariable]: id } }),
     );
     onTestFinished(() => {
       for (const child of children) child.kill();
     });
+    // `spawn` may return before the kernel shows the new program's environment.
+    await Promise.all(children.map(({ stdout }) => once(stdout, 'data')));
     const found = followProcesses({ runId, inContainers: false })();
     expect([...children, { pid: 1 }].map(({ pid = 0 }) => found.get(pid))).toEqual([
       'own',
